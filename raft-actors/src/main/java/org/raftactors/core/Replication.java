@@ -20,6 +20,7 @@ import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.AppendRejected;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.Heartbeat;
+import org.raftactors.core.replication.InflightWindow;
 import org.raftactors.core.replication.Progress;
 
 /**
@@ -140,7 +141,7 @@ final class Replication {
 
   private void sendAppends(ReplicaId follower, Progress progress) {
     RaftLog log = state.log;
-    while (progress.mayAppend()) {
+    while (mayAppend(progress)) {
       long next = progress.nextIndex();
       boolean nothingNew = next > log.lastIndex();
       if (nothingNew && !progress.isProbing()) {
@@ -157,10 +158,26 @@ final class Replication {
       send(
           follower,
           progress,
-          nothingNew
-              ? List.of()
-              : log.slice(next, log.lastIndex(), state.settings.maxAppendBytes()));
+          nothingNew ? List.of() : log.slice(next, log.lastIndex(), appendBytes(progress)));
     }
+  }
+
+  private boolean mayAppend(Progress progress) {
+    return progress.mayAppend() && progress.inflightBytes() < windowBytes(progress);
+  }
+
+  /** What is sent to a follower that is away would fill the link ahead of what it needs later. */
+  private long windowBytes(Progress progress) {
+    long suitable =
+        isInContact(progress)
+            ? progress.suitableBytes(state.commitIndex())
+            : InflightWindow.LEAST_BYTES;
+    return Math.min(state.settings.maxInflightBytes(), suitable);
+  }
+
+  private int appendBytes(Progress progress) {
+    long suitable = progress.suitableAppendBytes(state.commitIndex());
+    return (int) Math.min(state.settings.maxAppendBytes(), suitable);
   }
 
   /**
@@ -169,10 +186,10 @@ final class Replication {
    * a busy leader.
    */
   private void fetch(ReplicaId follower, Progress progress) {
-    long most = state.settings.maxAppendBytes();
+    long most = appendBytes(progress);
     if (!progress.isProbing()) {
-      long room = state.settings.maxInflightBytes() - progress.inflightBytes();
-      if (room < state.settings.maxInflightBytes() / 2) {
+      long room = windowBytes(progress) - progress.inflightBytes();
+      if (room < windowBytes(progress) / 2) {
         return; // acknowledgements make more
       }
       most = Math.max(most, Math.min(room, state.tailBytes()));
@@ -303,7 +320,7 @@ final class Replication {
     progress.fetchEnded();
     int from = 0;
     while (from < entries.size() && isWanted(entries.get(from), progress)) {
-      int to = endOfAppend(entries, from);
+      int to = endOfAppend(entries, from, appendBytes(progress));
       send(follower, progress, entries.subList(from, to));
       from = to;
     }
@@ -312,17 +329,17 @@ final class Replication {
 
   private boolean isWanted(LogEntry entry, Progress progress) {
     return progress.nextIndex() > state.log.terms().baseIndex()
-        && progress.mayAppend()
+        && mayAppend(progress)
         && entry.index() == progress.nextIndex();
   }
 
   /** The end, exclusive, of what fits into one append: one entry at least. */
-  private int endOfAppend(List<LogEntry> entries, int from) {
+  private static int endOfAppend(List<LogEntry> entries, int from, int maxBytes) {
     long bytes = entries.get(from).sizeBytes();
     int to = from + 1;
     while (to < entries.size()) {
       bytes += entries.get(to).sizeBytes();
-      if (bytes > state.settings.maxAppendBytes()) {
+      if (bytes > maxBytes) {
         break;
       }
       to++;

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.Channel;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.ClientFrame;
@@ -35,7 +36,11 @@ final class InboundLink implements SocketReader, Channel {
   /** Answers a ping, and asks the sender to close the link. Releases up to 0.3.0 ignore that. */
   static final byte PONG_OUTDATED = 1;
 
+  /** Says that bytes arrive, although no ping does. Releases up to 0.7.0 take it for a pong. */
+  static final byte STILL_READING = 2;
+
   private final Wire wire;
+  private final long patience;
   private final long maxFrameBytes;
   private final LongFrames longFrames;
   private final Consumer<PeerMessage> receiver;
@@ -49,6 +54,10 @@ final class InboundLink implements SocketReader, Channel {
   private byte @Nullable [] unfinished;
 
   private int filled;
+
+  /** The time of the first read since the last answer, or {@link ReplicaLinks#NEVER}. */
+  private long readingSince = ReplicaLinks.NEVER;
+
   private boolean pinged;
   private boolean isForReplicas;
 
@@ -56,6 +65,7 @@ final class InboundLink implements SocketReader, Channel {
    * A link whose greeting was right.
    *
    * @param wire non-blocking
+   * @param timeout after which the other side gives up a link that does not answer
    * @param maxFrameBytes a longer frame ends the link
    * @param longFrames the budget of all links for frames that exceed their buffers
    * @param receiver gets the messages on the loop, so it must not block
@@ -64,12 +74,14 @@ final class InboundLink implements SocketReader, Channel {
    */
   InboundLink(
       Wire wire,
+      Duration timeout,
       long maxFrameBytes,
       LongFrames longFrames,
       Consumer<PeerMessage> receiver,
       Consumer<ClientFrame> clients,
       Consumer<InboundLink> onEnd) {
     this.wire = wire;
+    this.patience = timeout.toNanos() / 3; // A ping that nothing holds up comes within a quarter.
     this.maxFrameBytes = maxFrameBytes;
     this.longFrames = longFrames;
     this.in = wire.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -91,7 +103,7 @@ final class InboundLink implements SocketReader, Channel {
         in.flip();
         boolean hasRoom = takeFrames();
         in.compact();
-        answerPing();
+        answer(System.nanoTime());
         return !hasRoom ? Next.LATER : wasFull ? Next.AT_ONCE : Next.WHEN_READABLE;
       }
     } catch (DecodeException e) {
@@ -196,18 +208,22 @@ final class InboundLink implements SocketReader, Channel {
     receiver.accept(message);
   }
 
-  /** A sender awaits each answer before its next ping, so the socket always has room for it. */
-  private void answerPing() throws IOException {
-    if (!pinged) {
+  /** A sender causes only a few answers a second, so the socket always has room for them. */
+  private void answer(long now) throws IOException {
+    readingSince = readingSince == ReplicaLinks.NEVER ? now : readingSince;
+    if (!pinged && now - readingSince < patience) {
       return;
     }
-    pinged = false;
+    longFrames.renew(this, now);
     boolean isOutdated = wire.isOutdated();
+    byte answer = !pinged ? STILL_READING : isOutdated ? PONG_OUTDATED : PONG;
+    readingSince = ReplicaLinks.NEVER;
+    pinged = false;
     // Replicas send again what is lost. Clients cannot, so their node must close the link itself.
     if (isOutdated && isForReplicas) {
       throw new IOException("this node has a new certificate");
     }
-    if (wire.write(pong.clear().put(0, isOutdated ? PONG_OUTDATED : PONG)) == 0 || !wire.flush()) {
+    if (wire.write(pong.clear().put(0, answer)) == 0 || !wire.flush()) {
       throw new IOException("the other side does not read the answers to its pings");
     }
   }

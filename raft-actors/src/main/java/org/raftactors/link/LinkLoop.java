@@ -272,8 +272,8 @@ final class LinkLoop implements Runnable {
     if (read < 0) {
       throw new IOException("the other side has closed it");
     }
-    if (read > 0) {
-      link.heard(connection, pongs.get(read - 1));
+    for (int position = 0; position < read; position++) {
+      link.heard(connection, pongs.get(position));
     }
   }
 

@@ -12,8 +12,8 @@ import org.raftactors.memory.HeapShare;
 /**
  * Bounds the memory of the long frames that are arriving on all incoming links. A link that finds
  * no room stops reading and retries, and the link that has waited longest gets room first. It
- * closes a link whose frame has taken so long that its sender has given up, since the socket of a
- * host that lost power stays open for hours. Thread-safe.
+ * closes a link whose frame has stalled for so long that its sender has given up, since the socket
+ * of a host that lost power stays open for hours. Thread-safe.
  */
 final class LongFrames {
 
@@ -22,7 +22,7 @@ final class LongFrames {
   private final HeapShare heap;
   private final long timeoutNanos;
 
-  /** By link, the oldest first. */
+  /** By link. The frame that has stalled the longest comes first. */
   private final Map<Channel, Claim> claims = new LinkedHashMap<>();
 
   private final Set<Channel> waiting = new LinkedHashSet<>();
@@ -31,7 +31,7 @@ final class LongFrames {
    * Makes a budget of which nothing is used.
    *
    * @param heap for all frames together; a single frame may be longer
-   * @param timeout after which an unfinished frame gives way to a waiting frame
+   * @param timeout after which a stalled frame gives way to a waiting frame
    */
   LongFrames(HeapShare heap, Duration timeout) {
     this.heap = heap;
@@ -61,6 +61,14 @@ final class LongFrames {
     claims.put(link, new Claim(bytes, now));
     heap.add(bytes);
     return true;
+  }
+
+  /** Notes that the frame of a link, if it has one, is still arriving. */
+  synchronized void renew(Channel link, long now) {
+    Claim claim = claims.remove(link);
+    if (claim != null) {
+      claims.put(link, new Claim(claim.bytes(), now));
+    }
   }
 
   /** Frees the room of a link whose frame has arrived, or never will. */

@@ -50,6 +50,9 @@ final class OutboundLink implements ReplicaLinks.Link {
     /** Of the loop: the time of the fastest answer to a ping. */
     private long fastestPong = Long.MAX_VALUE;
 
+    /** Of the loop: the time of the last ping, or of a later sign that the other side reads. */
+    private long silentSince;
+
     private volatile long pingedAt;
     private volatile boolean awaitsPong;
 
@@ -366,6 +369,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     current = connection;
     connection.awaitsPong = true;
     connection.pingedAt = now;
+    connection.silentSince = now;
   }
 
   /** The socket is connected: greeting and first ping go; it is open when the answer is there. */
@@ -387,7 +391,7 @@ final class OutboundLink implements ReplicaLinks.Link {
    */
   boolean isSilent(Connection connection, long now, long timeout) {
     if (connection.awaitsPong) {
-      return now - connection.pingedAt > timeout;
+      return now - connection.silentSince > timeout;
     }
     if (connection == open && now - connection.pingedAt > (connection.used ? patience : QUIET)) {
       connection.used = false;
@@ -436,13 +440,18 @@ final class OutboundLink implements ReplicaLinks.Link {
   private void ping(Connection connection, long now) {
     connection.awaitsPong = true;
     connection.pingedAt = now;
+    connection.silentSince = now;
     connection.pendingBytes.addAndGet(PING.remaining());
     connection.pending.add(PING.duplicate());
     write(connection);
   }
 
-  /** The other side has read all up to the last ping. */
+  /** The other side has read all up to the last ping, or still reads what precedes it. */
   void heard(Connection connection, byte pong) {
+    if (pong == InboundLink.STILL_READING) {
+      connection.silentSince = System.nanoTime();
+      return;
+    }
     connection.isOutdatedThere |= pong == InboundLink.PONG_OUTDATED;
     connection.awaitsPong = false;
     // Slower answers have waited in a queue or for a processor.

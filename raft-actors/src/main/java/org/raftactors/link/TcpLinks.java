@@ -166,6 +166,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       link =
           new InboundLink(
               wire,
+              settings.timeout(),
               settings.maxFrameBytes(),
               longFrames,
               this::deliver,

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
@@ -32,6 +34,7 @@ import org.raftactors.process.RemotingSockets.Socket;
 import org.raftactors.remoting.WatchedAddress.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.Option;
 
 /**
  * Resets remoting's connections to an actor system that has fallen silent. Remoting itself leaves
@@ -43,10 +46,17 @@ import org.slf4j.LoggerFactory;
  * second, which is Pekko's {@code Identify}. Every actor system answers that, whatever its release
  * and the state of its replicas. Each side sends on connections of its own, so each side watches.
  *
- * <p>The application's own messages share these connections. So they are reset only after 2.5 s
- * without an answer, and never while a full socket still drains. If silences recur, that time grows
- * to 6.5 s. An attempt to connect is ended after 1.5 s, since TCP repeats it ever more rarely, too.
- * {@link WatchedAddress} has the rule, and these times grow with a longer election timeout.
+ * <p>A reset loses the messages in a connection, including those of the application. So it comes
+ * only after 20 s without an answer, or after twice the pause that Pekko's failure detectors accept
+ * if that is longer. If a node {@linkplain #ownActorSystem owns the actor system}, it comes after
+ * 2.5 s, and after up to 6.5 s if silences recur. An attempt to connect is then ended after 1.5 s,
+ * since TCP repeats it ever more rarely, too. {@link WatchedAddress} has the rule, and the short
+ * times grow with a longer election timeout.
+ *
+ * <p>On a narrow link, pings and their answers wait behind large messages. So <b>marks</b> travel
+ * between such messages, and show both sides that bytes still arrive. A mark is an {@code
+ * ActorIdentity} that names the other side's address. The sender asks for one, and sends one
+ * unasked. No connection is reset while marks arrive, or while a full socket still drains.
  */
 public final class ConnectionWatch implements Extension {
 
@@ -75,6 +85,9 @@ public final class ConnectionWatch implements Extension {
   private static final String RESTART = "pekko.remote.artery.advanced.outbound-restart-backoff";
   private static final Duration SHORTEST_TICK = Duration.ofMillis(500);
   private static final Duration LONGEST_TICK = Duration.ofSeconds(5);
+  private static final Duration LEAST_SILENCE_IF_SHARED = Duration.ofSeconds(20);
+  private static final String NAME = "raft-connection-watch";
+  private static final int COUNTED_FROM_BYTES = 4 << 10;
   private static final int ATTEMPT_TICKS = 3;
   private static final int CHECK_INCOMING_EVERY = 60;
 
@@ -83,7 +96,10 @@ public final class ConnectionWatch implements Extension {
   private final boolean isOn;
   private final Duration tick;
   private final long attemptTicks;
+  private final long ticksIfShared;
   private final Map<Address, WatchedAddress> watched = new ConcurrentHashMap<>();
+  private final ActorRef<Object> watcher;
+  private volatile boolean isOwned;
 
   // Only the actor uses the following two.
 
@@ -101,13 +117,19 @@ public final class ConnectionWatch implements Extension {
     // Artery doubles its pause after a failure that comes sooner than that pause.
     this.attemptTicks =
         isOn ? Math.max(ATTEMPT_TICKS, config.getDuration(RESTART).dividedBy(tick) + 1) : 0;
-    if (isOn) {
-      Behavior<Object> behavior = Behaviors.withTimers(this::watching);
-      system.systemActorOf(
-          Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
-          "raft-connection-watch",
-          Props.empty());
-    }
+    this.ticksIfShared = silenceIfShared(config).dividedBy(tick);
+    Behavior<Object> behavior =
+        Behaviors.supervise(Behaviors.withTimers(this::watching))
+            .onFailure(SupervisorStrategy.resume());
+    this.watcher = isOn ? system.systemActorOf(behavior, NAME, Props.empty()) : system.ignoreRef();
+  }
+
+  private static Duration silenceIfShared(Config config) {
+    return Stream.of("pekko.cluster.failure-detector", "pekko.remote.watch-failure-detector")
+        .map(detector -> detector + ".acceptable-heartbeat-pause")
+        .filter(config::hasPath)
+        .map(pause -> config.getDuration(pause).multipliedBy(2))
+        .reduce(LEAST_SILENCE_IF_SHARED, BinaryOperator.maxBy(Duration::compareTo));
   }
 
   private static Duration tickOf(Config config) {
@@ -118,6 +140,25 @@ public final class ConnectionWatch implements Extension {
   /** Returns the watch of an actor system. It does nothing without remoting over TCP. */
   public static ConnectionWatch get(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  /** Says that the connections serve only the nodes, so that a reset harms no application. */
+  public void ownActorSystem() {
+    isOwned = true;
+  }
+
+  /** Sends a mark if one is due before a message of this size. */
+  public void sends(ActorRef<?> receiver, long bytes) {
+    if (bytes < COUNTED_FROM_BYTES || !RemoteRefs.isRemote(receiver)) {
+      return;
+    }
+    Address address = receiver.path().address();
+    WatchedAddress state = watched.get(address);
+    if (state != null && state.isMarkDue(bytes)) {
+      tell(address + "/system", new Identify(address.toString()), watcher);
+      var mark = new ActorIdentity(system.address().toString(), Option.empty());
+      tell(address + "/system/" + NAME, mark, watcher);
+    }
   }
 
   /** Watches the connections to an actor for the next 30 s. Cheap enough for each message. */
@@ -159,7 +200,8 @@ public final class ConnectionWatch implements Extension {
   }
 
   private void onAnswer(ActorIdentity answer) {
-    Ping ping = unanswered.remove(String.valueOf(answer.correlationId()));
+    String id = String.valueOf(answer.correlationId());
+    Ping ping = unanswered.remove(id);
     WatchedAddress state = ping == null ? null : watched.get(ping.address());
     if (ping != null && state != null) {
       int resets = state.resets();
@@ -167,6 +209,10 @@ public final class ConnectionWatch implements Extension {
       if (state.resets() < resets) {
         logger.info("{} answers again", ping.address());
       }
+    } else {
+      watched.entrySet().stream()
+          .filter(each -> each.getKey().toString().equals(id))
+          .forEach(each -> each.getValue().marked());
     }
   }
 
@@ -180,7 +226,8 @@ public final class ConnectionWatch implements Extension {
     watched.forEach(
         (address, state) -> {
           int resets = state.resets();
-          List<Lane> lanes = state.tick(found.getOrDefault(address, List.of()));
+          List<Lane> lanes =
+              state.tick(found.getOrDefault(address, List.of()), isOwned ? 0 : ticksIfShared);
           if (resets == 0 && state.resets() > 0) {
             logger.info("{} does not answer, so remoting's connections to it are reset", address);
           }
@@ -191,16 +238,20 @@ public final class ConnectionWatch implements Extension {
           }
         });
     unanswered.values().removeIf(ping -> !watched.containsKey(ping.address()));
-    if (++ticks % CHECK_INCOMING_EVERY == 0) {
+    if (++ticks % CHECK_INCOMING_EVERY == 0 && isOwned) {
       sockets.checkIncoming(system);
     }
   }
 
-  /** A selection would be dropped in untrusted mode, and would pierce a quarantine. */
   private void send(Ping ping, ActorRef<Object> self) {
     String path = ping.path();
     unanswered.put(path, ping);
+    tell(path, new Identify(path), self);
+  }
+
+  /** A selection would be dropped in untrusted mode, and would pierce a quarantine. */
+  private void tell(String path, Object message, ActorRef<Object> self) {
     Adapter.toClassic(ActorRefResolver.get(system).resolveActorRef(path))
-        .tell(new Identify(path), Adapter.toClassic(self));
+        .tell(message, Adapter.toClassic(self));
   }
 }

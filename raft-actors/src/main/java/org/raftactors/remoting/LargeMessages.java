@@ -89,6 +89,7 @@ public final class LargeMessages implements Extension {
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(LargeMessages.class));
   private final ActorSystem<?> system;
   private final ProcessEnvironment process;
+  private final ConnectionWatch connections;
   private final long frameRoom;
   private final long largeFrameRoom;
   private final Reassembly arriving;
@@ -100,6 +101,7 @@ public final class LargeMessages implements Extension {
   private LargeMessages(ActorSystem<?> system) {
     this.system = system;
     this.process = ProcessEnvironment.of(system);
+    this.connections = ConnectionWatch.get(system);
     this.leaving = MemoryPlan.share(system, HeapUse.LARGE_RESULTS);
     this.arriving = new Reassembly(MemoryPlan.share(system, HeapUse.ARRIVING_PARTS));
     this.queuedReads = new QueuedAnswers(MemoryPlan.share(system, HeapUse.QUEUED_READS));
@@ -176,9 +178,11 @@ public final class LargeMessages implements Extension {
    */
   public RaftPartition.Command fit(
       ActorRef<RaftPartition.Command> replica, RaftPartition.Command message, long payloadBytes) {
-    return needsParts(replica, payloadBytes)
-        ? sendAllButLast(replica.narrow(), message, null)
-        : message;
+    if (needsParts(replica, payloadBytes)) {
+      return sendAllButLast(replica.narrow(), message, null);
+    }
+    connections.sends(replica, payloadBytes);
+    return message;
   }
 
   /**
@@ -281,6 +285,7 @@ public final class LargeMessages implements Extension {
     if (!queued.hasRoom(asker)) {
       return false;
     }
+    connections.sends(to, bytes);
     to.tell(answer);
     countUntilArrival(to, bytes, queued);
     return true;
@@ -401,6 +406,7 @@ public final class LargeMessages implements Extension {
       MessagePart part =
           new MessagePart(
               id, serializer.identifier(), manifest, recipient, whole.length, offset, bytes);
+      connections.sends(way, bytes.length);
       if (end == whole.length) {
         return part;
       }

@@ -4,13 +4,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.process.RemotingSockets.Socket;
 import org.raftactors.util.BackOff;
 
 /**
  * The rule of {@link ConnectionWatch} for one address: when to ping it, and which of its sockets to
  * reset. Time is counted in the ticks of the watch, so a pause of this process makes nobody look
- * silent. It belongs to the watch's actor, except for {@link #use}. Nothing is durable.
+ * silent. It belongs to the watch's actor, except for {@link #use} and {@link #isMarkDue}. Nothing
+ * is durable.
  *
  * <p>Each socket has its own time to bring an answer, which begins when it is found established. So
  * a long cut causes only one reset, and does not lengthen the back-off. Nor is a connection reset
@@ -51,11 +53,20 @@ final class WatchedAddress {
   /** Ticks without a reset after which the back-off begins anew. */
   private static final int CALM_AFTER = 40;
 
+  private static final long BYTES_PER_MARK = 128 << 10;
+
+  /** Marks end after so many bytes without an answer, so that they cannot fill remoting's queue. */
+  private static final long MOST_MARKED_BYTES = 32 << 20;
+
+  /** Ticks in which the next mark arrives, even with half of a link of 1 Mbit/s. */
+  private static final int NEXT_MARK_WITHIN = 13;
+
   /** A socket as it was found last, and the tick since which it has been in that state. */
   private record Seen(Socket socket, long since) {}
 
   private final long attemptTicks;
   private final long firstAnswerTicks;
+  private final AtomicLong bytesSinceAnswer = new AtomicLong();
   private volatile boolean isUsed = true;
   private Map<Socket, Seen> seen = Map.of();
   private BackOff patience = PATIENCE;
@@ -63,10 +74,14 @@ final class WatchedAddress {
   private long usedAt;
   private long pingedAt = -IDLE_PING_EVERY;
   private long resetAt;
+  private long markedAt = -NEXT_MARK_WITHIN;
   private Lane lane = Lane.MESSAGES;
   private boolean hasAnswered;
   private boolean awaitsAnswer;
   private int resets;
+
+  /** True if only the control lane is silent, which no backlog of messages explains. */
+  private boolean isControlOverdue;
 
   /** Begins to watch. An attempt to connect is ended when it has been found for so many ticks. */
   WatchedAddress(Duration tick, long attemptTicks) {
@@ -79,6 +94,20 @@ final class WatchedAddress {
     if (!isUsed) { // Most calls then write nothing that other processors must fetch.
       isUsed = true;
     }
+  }
+
+  /**
+   * Counts the bytes of a message, and tells whether a mark should precede it. After a reset, marks
+   * would keep the other side from finding its own connection dead. Any thread may call this.
+   */
+  boolean isMarkDue(long bytes) {
+    long before = bytesSinceAnswer.getAndAdd(bytes);
+    return before < MOST_MARKED_BYTES && before % BYTES_PER_MARK + bytes >= BYTES_PER_MARK;
+  }
+
+  /** Notes that a mark has crossed the network, in either direction. */
+  void marked() {
+    markedAt = isControlOverdue ? markedAt : now;
   }
 
   /** Returns how often established connections were reset since the last answer. */
@@ -105,7 +134,9 @@ final class WatchedAddress {
       awaitsAnswer = false;
       resets = 0;
       seen = Map.of();
+      bytesSinceAnswer.updateAndGet(bytes -> bytes % BYTES_PER_MARK);
     }
+    isControlOverdue = awaitsAnswer && lane == Lane.CONTROL;
   }
 
   private long established() {
@@ -116,9 +147,10 @@ final class WatchedAddress {
    * Ends a tick, and resets the sockets that have been silent for too long.
    *
    * @param sockets the present sockets if an answer is awaited, and otherwise none
+   * @param leastTicks the least time for which any socket is spared
    * @return the lanes on which to send a ping now
    */
-  List<Lane> tick(List<Socket> sockets) {
+  List<Lane> tick(List<Socket> sockets, long leastTicks) {
     now++;
     if (isUsed) {
       isUsed = false;
@@ -128,7 +160,7 @@ final class WatchedAddress {
       patience = patience.reset();
     }
     note(sockets);
-    boolean isConnected = resetSilent(sockets);
+    boolean isConnected = resetSilent(sockets, leastTicks);
     boolean isBusy = awaitsAnswer || usedAt > pingedAt;
     // Without a connection, pings would only fill remoting's queue, and make it call a gone client.
     if (now - pingedAt < (isBusy ? PING_EVERY : IDLE_PING_EVERY)
@@ -161,13 +193,14 @@ final class WatchedAddress {
   }
 
   /** Returns true if an established connection remains. */
-  private boolean resetSilent(List<Socket> sockets) {
+  private boolean resetSilent(List<Socket> sockets, long leastTicks) {
     long allowed = Math.max(patience.pause(), hasAnswered ? 0 : firstAnswerTicks);
     boolean remains = false;
     for (Socket socket : sockets) {
       Seen state = seen.get(socket);
       long silentFor = state == null ? 0 : now - state.since();
-      if (silentFor < (socket.isEstablished() ? allowed : attemptTicks)) {
+      if (silentFor < Math.max(leastTicks, socket.isEstablished() ? allowed : attemptTicks)
+          || (socket.isEstablished() && now - markedAt < NEXT_MARK_WITHIN)) {
         remains |= socket.isEstablished();
         continue;
       }
@@ -175,6 +208,7 @@ final class WatchedAddress {
       if (socket.isEstablished() && resetAt != now) {
         resetAt = now;
         resets++;
+        bytesSinceAnswer.addAndGet(MOST_MARKED_BYTES); // Ends the marks until the next answer.
         patience = patience.doubled();
       }
     }

@@ -3,11 +3,12 @@ package org.raftactors.snapshot;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.replication.InflightWindow;
 
 /**
  * The book of one transfer at its receiver: what was asked for, what came, what is written. Always
- * written <= received <= asked for, and at most one window between the first and the last. Knows no
- * actor and no disk.
+ * written <= received <= asked for, and at most one window between the first and the last. The
+ * window follows the speed of the link. Knows no actor and no disk.
  */
 final class Incoming {
 
@@ -46,7 +47,8 @@ final class Incoming {
   }
 
   private final long number;
-  private final long window;
+  private final long maxWindow;
+  private final InflightWindow ranges = new InflightWindow();
   private ReplicaId from;
   private SnapshotMessage.Offer offer;
   private State state = State.OPENING;
@@ -57,17 +59,17 @@ final class Incoming {
   private boolean gapReported;
   private long progressAt;
 
-  Incoming(long number, ReplicaId from, SnapshotMessage.Offer offer, long window, long now) {
+  Incoming(long number, ReplicaId from, SnapshotMessage.Offer offer, long maxWindow, long now) {
     this.number = number;
     this.from = from;
     this.offer = offer;
-    this.window = window;
+    this.maxWindow = maxWindow;
     this.progressAt = now;
   }
 
   /** The same once more, after what came turned out to be damaged. */
   Incoming fromTheStart(long newNumber) {
-    Incoming again = new Incoming(newNumber, from, offer, window, progressAt);
+    Incoming again = new Incoming(newNumber, from, offer, maxWindow, progressAt);
     again.damagedBefore = true;
     return again;
   }
@@ -126,6 +128,7 @@ final class Incoming {
       return first ? Verdict.GAP : Verdict.USELESS;
     }
     received += length;
+    ranges.acknowledged(received, now);
     gapReported = false;
     progressAt = now;
     return Verdict.NEXT;
@@ -151,20 +154,27 @@ final class Incoming {
   }
 
   /** The next bytes to ask for: at least half a window, or all that are left; otherwise null. */
-  @Nullable Range more() {
+  @Nullable Range more(long now) {
+    long window = window();
     long upTo = Math.min(offer.sizeBytes(), written + window);
     boolean worthIt = upTo - asked >= window / 2 || upTo == offer.sizeBytes();
     if (!worthIt || upTo <= asked) {
       return null;
     }
     Range range = new Range(asked, upTo - asked);
+    ranges.sent(upTo, range.bytes(), now);
     asked = upTo;
     return range;
   }
 
+  private long window() {
+    return Math.min(maxWindow, ranges.suitableBytes());
+  }
+
   /** All bytes up to the end of the window that have not come; null if there are none. */
   @Nullable Range again() {
-    long upTo = Math.min(offer.sizeBytes(), written + window);
+    ranges.clear();
+    long upTo = Math.min(offer.sizeBytes(), written + window());
     asked = Math.max(asked, upTo);
     return asked > received ? new Range(received, asked - received) : null;
   }

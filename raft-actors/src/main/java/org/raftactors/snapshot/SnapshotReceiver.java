@@ -144,8 +144,12 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
       return;
     }
     if (now != null && now.offer().hash().equals(offer.hash())) {
+      // A sender repeats its offer while what was asked for is still on its way.
+      boolean isArriving =
+          now.offer().sender().equals(offer.sender())
+              && nanos.getAsLong() - now.progressAt() < settings.resendAfter().toNanos();
       now.offeredBy(from, offer); // by a sender that was started again, or by another
-      if (now.isReceiving()) {
+      if (now.isReceiving() && !isArriving) {
         pull(now, now.again());
       }
       return;
@@ -222,7 +226,7 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
         incoming.completing();
         run(incoming, file::complete);
       } else {
-        pull(incoming, incoming.more());
+        pull(incoming, incoming.more(nanos.getAsLong()));
       }
     }
     return this;

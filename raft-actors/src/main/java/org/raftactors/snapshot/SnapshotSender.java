@@ -19,6 +19,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.ConnectionWatch;
 
 /**
  * Sends one snapshot to one other replica, and ends. Waits for a permit of the node; looks for the
@@ -292,6 +293,7 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       return end(false, String.valueOf(loaded.failure()));
     }
     long number = SnapshotMessage.Offer.fileOf(sent.hash());
+    ConnectionWatch.get(getContext().getSystem()).sends(to, part.length());
     to.tell(message(new SnapshotMessage.Chunk(number, loaded.offset(), part)));
     sending.done();
     sendNext(sending);

@@ -54,6 +54,16 @@ class LongFramesTest {
   }
 
   @Test
+  void slowFrame_keepsItsRoom_whileItArrives() throws IOException {
+    frames.claim(first, 60, 0);
+    frames.renew(first, TIMEOUT - 1);
+
+    assertThat(frames.claim(second, 60, TIMEOUT)).isFalse();
+
+    assertThat(first.isOpen()).isTrue();
+  }
+
+  @Test
   void longestWaitingLink_getsRoomFirst_unlessItIsClosed() throws IOException {
     frames.claim(first, 60, 0);
     assertThat(frames.claim(second, 60, 0)).isFalse();

@@ -197,7 +197,8 @@ class TcpLinksTest {
         SocketChannel in = server.accept()) {
       in.configureBlocking(false);
       InboundLink link =
-          new InboundLink(new Wire.Plain(in), 1 << 20, room, arrived::add, frame -> {}, any -> {});
+          new InboundLink(
+              new Wire.Plain(in), CEILING, 1 << 20, room, arrived::add, frame -> {}, any -> {});
       ByteBuffer[] frames = sent.stream().map(TcpLinksTest::bytes).toArray(ByteBuffer[]::new);
       new Thread(new FutureTask<>(() -> out.write(frames))).start();
 
@@ -210,6 +211,37 @@ class TcpLinksTest {
         .map(TcpLinksTest::bytes)
         .isEqualTo(sent.stream().map(TcpLinksTest::bytes).toList());
     assertThat(room.claim(other, 1, System.nanoTime())).as("the room is free again").isTrue();
+  }
+
+  @Test
+  void link_staysOpen_whileTheOtherSideReadsWhatPrecedesThePing() throws Exception {
+    long timeout = Duration.ofHours(1).toNanos();
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open().bind(new InetSocketAddress(LOCAL, 0));
+        SocketChannel out = SocketChannel.open(server.getLocalAddress());
+        SocketChannel in = server.accept()) {
+      LongFrames room = new LongFrames(HeapShare.of(1), Duration.ZERO);
+      InboundLink reader =
+          new InboundLink(
+              new Wire.Plain(in), Duration.ZERO, 1 << 20, room, any -> {}, any -> {}, any -> {});
+      var settings = new LinkSettings(true, HOST, HOST, 0, PENDING, 1 << 20, Duration.ofHours(1));
+      LinkLoop loop = new LinkLoop(server, links(), settings, null, Runnable::run);
+      loop.stop();
+      resources.add(loop::run); // A stopped loop only closes its selector.
+      OutboundLink link = new OutboundLink(false, new LinkAddress(HOST, 1, 1, 1), loop, settings);
+      var connection = new OutboundLink.Connection(new Wire.Plain(out));
+      link.opening(connection, System.nanoTime() - 2 * timeout);
+      assertThat(link.isSilent(connection, System.nanoTime(), timeout)).isTrue();
+
+      out.write(bytes(large(1, 600 << 10)).limit(100));
+      assertThat(reader.read()).isEqualTo(Next.WHEN_READABLE);
+      out.socket().setSoTimeout((int) CEILING.toMillis());
+      link.heard(connection, (byte) out.socket().getInputStream().read());
+
+      assertThat(link.isSilent(connection, System.nanoTime(), timeout)).isFalse();
+      assertThat(link.isOpen()).as("the ping itself has no answer yet").isFalse();
+      assertThat(link.isSilent(connection, System.nanoTime() + 2 * timeout, timeout)).isTrue();
+    }
   }
 
   @Test

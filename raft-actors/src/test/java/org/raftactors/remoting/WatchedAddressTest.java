@@ -43,6 +43,7 @@ class WatchedAddressTest {
   private WatchedAddress watched = new WatchedAddress(Duration.ofMillis(500), 3);
   private boolean isUsed = true;
   private int pings;
+  private long leastTicks;
 
   @BeforeEach
   void connect() {
@@ -63,7 +64,8 @@ class WatchedAddressTest {
       if (isUsed) {
         watched.use();
       }
-      List<Lane> lanes = watched.tick(watched.awaitsAnswer() ? List.copyOf(sockets) : List.of());
+      List<Lane> lanes =
+          watched.tick(watched.awaitsAnswer() ? List.copyOf(sockets) : List.of(), leastTicks);
       pings += lanes.size();
       lanes.stream().filter(answering::contains).forEach(watched::answered);
     }
@@ -154,6 +156,50 @@ class WatchedAddressTest {
     full.drains = false;
 
     assertThat(ticksUntilReset(NONE)).isEqualTo(4);
+  }
+
+  @Test
+  void backlog_causesNoReset_whileMarksArrive() {
+    for (int mark = 0; mark < 100; mark++) {
+      watched.marked();
+      run(12, NONE);
+    }
+    assertThat(sockets).hasSize(2);
+
+    assertThat(ticksUntilReset(NONE)).isOne();
+  }
+
+  @Test
+  void deadControlConnection_isNoticed_whileMarksArrive() {
+    for (int tick = 0; tick < 20; tick++) {
+      watched.marked();
+      run(1, Set.of(Lane.MESSAGES));
+    }
+
+    assertThat(sockets).isEmpty();
+  }
+
+  @Test
+  void marks_endAfterAReset_untilTheNextAnswer() {
+    assertThat(watched.isMarkDue(100 << 10)).isFalse();
+    assertThat(watched.isMarkDue(100 << 10)).isTrue();
+
+    ticksUntilReset(NONE);
+    assertThat(watched.isMarkDue(200 << 10)).isFalse();
+
+    open(true);
+    run(4, BOTH);
+    assertThat(watched.isMarkDue(200 << 10)).isTrue();
+  }
+
+  @Test
+  void sharedSockets_areSparedForTheLeastTime_alsoWhileTheyConnect() {
+    leastTicks = 40;
+    open(false);
+    run(42, NONE);
+    assertThat(sockets).hasSize(3);
+
+    assertThat(ticksUntilReset(NONE)).isOne();
   }
 
   @Test

@@ -162,7 +162,7 @@ final class NodeLifecycle {
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
     NodeCalls.install(system, state);
     CertifiedNodes.install(system, addresses, state);
-    RemotingGate.install(system);
+    RemotingGate.install(system, settings.formCluster());
   }
 
   TransferRequest.Means transfers() {

@@ -131,6 +131,7 @@ class SilentConnectionsTest {
     ActorRef<Object> remote = seenBy(sender, receiver, inbox.ref());
     ActorRef<Object> mortal = receiver.spawn(Behaviors.ignore());
     ConnectionWatch watch = ConnectionWatch.get(sender.system());
+    watch.ownActorSystem();
     watch.uses(remote);
     remote.tell("before");
     inbox.expectMessage(CEILING, "before");

@@ -333,10 +333,9 @@ public final class Peers {
 
   private void tell(@Nullable ActorRef<RaftPartition.Command> way, PeerMessage envelope) {
     if (way != null) {
-      // Only an entry that goes alone can exceed max-append-bytes, and so a frame.
-      int bytes =
-          envelope.message() instanceof AppendRequest append && append.entries().size() == 1
-              ? append.entries().get(0).payload().length()
+      long bytes =
+          envelope.message() instanceof AppendRequest append
+              ? append.entries().stream().mapToLong(entry -> entry.payload().length()).sum()
               : 0;
       way.tell(framing.fit(way, envelope, bytes));
     }

@@ -2,46 +2,66 @@ package org.raftactors.core.replication;
 
 import java.util.ArrayDeque;
 
-/** Appends in flight to one follower, bounded in appends and in bytes. */
-final class InflightWindow {
+/**
+ * The appends in flight to one follower, or the ranges of one snapshot that were asked for. The
+ * times of their acknowledgements show how many bytes in flight suit the link.
+ */
+public final class InflightWindow {
 
-  private record Append(long lastIndex, long bytes) {}
+  /** Takes a quarter of a second at 1 Mbit/s. */
+  public static final long LEAST_BYTES = 32 << 10;
 
-  private final int maxAppends;
-  private final long maxBytes;
-  private final ArrayDeque<Append> appends = new ArrayDeque<>();
+  /** The time for which the bytes in flight may hold up other messages. */
+  private static final double QUEUE_NANOS = 500_000_000;
+
+  /** The bytes in flight count those of this flight, and of all before it when it was sent. */
+  private record Flight(long last, long bytes, long inFlight, long sentAt) {}
+
+  private final ArrayDeque<Flight> flights = new ArrayDeque<>();
   private long bytes;
+  private long suitableBytes = LEAST_BYTES;
 
-  InflightWindow(int maxAppends, long maxBytes) {
-    this.maxAppends = maxAppends;
-    this.maxBytes = maxBytes;
-  }
+  /** The time of a flight that did not queue, so that a long way or a slow disk costs no speed. */
+  private double roundTrip = Double.MAX_VALUE;
 
-  boolean hasRoom() {
-    return appends.size() < maxAppends && bytes < maxBytes;
-  }
-
-  boolean isEmpty() {
-    return appends.isEmpty();
+  int size() {
+    return flights.size();
   }
 
   long bytes() {
     return bytes;
   }
 
-  void sent(long lastIndex, long size) {
-    appends.add(new Append(lastIndex, size));
-    bytes += size;
+  /** Returns the bytes in flight that keep the link busy, and wait at most half a second. */
+  public long suitableBytes() {
+    return suitableBytes;
   }
 
-  void acknowledged(long matchIndex) {
-    while (!appends.isEmpty() && appends.getFirst().lastIndex() <= matchIndex) {
-      bytes -= appends.removeFirst().bytes();
+  /** Notes bytes that reach up to an index or an offset. */
+  public void sent(long last, long size, long now) {
+    bytes += size;
+    flights.add(new Flight(last, size, bytes, now));
+  }
+
+  /** Notes that everything up to an index or an offset has arrived. */
+  public void acknowledged(long upTo, long now) {
+    while (!flights.isEmpty() && flights.getFirst().last() <= upTo) {
+      Flight flight = flights.removeFirst();
+      bytes -= flight.bytes();
+      double took = (double) Math.max(1, now - flight.sentAt());
+      roundTrip = flight.inFlight() <= LEAST_BYTES ? took : Math.min(roundTrip, took);
+      double room = (roundTrip + QUEUE_NANOS) / took;
+      // A flight that was in time may have been small only because there was no more to send.
+      long least = room >= 1 ? suitableBytes : LEAST_BYTES;
+      suitableBytes = Math.max(least, (long) (room * (double) flight.inFlight()));
     }
   }
 
-  void clear() {
-    appends.clear();
+  /** Forgets the flights, and also the speed of the link, which may have changed. */
+  public void clear() {
+    flights.clear();
     bytes = 0;
+    suitableBytes = LEAST_BYTES;
+    roundTrip = Double.MAX_VALUE;
   }
 }

@@ -12,7 +12,9 @@ import org.raftactors.core.membership.Fence;
 public final class Progress {
 
   private static final long NEVER = Long.MIN_VALUE / 2;
-  private static final int MAX_PROBE_ENTRY_BYTES = 256 << 10;
+
+  /** A probe is repeated with each heartbeat, which must not fill a narrow link. */
+  private static final int MAX_PROBE_BYTES = 1 << 10;
 
   /** The way in which the follower is being served. */
   public enum State {
@@ -24,7 +26,9 @@ public final class Progress {
     SNAPSHOT
   }
 
-  private final InflightWindow window;
+  private final int maxAppends;
+  private final long maxBytes;
+  private final InflightWindow window = new InflightWindow();
   private final SnapshotRetry snapshotRetry = new SnapshotRetry();
   private State state = State.PROBE;
   private long matchIndex;
@@ -76,7 +80,8 @@ public final class Progress {
     this.lastContact = now;
     this.confirmedAt = now;
     this.quietSince = now;
-    this.window = new InflightWindow(maxAppends, maxBytes);
+    this.maxAppends = maxAppends;
+    this.maxBytes = maxBytes;
   }
 
   private void becomeProbe(long next, boolean isLocated) {
@@ -154,9 +159,22 @@ public final class Progress {
   public boolean mayAppend() {
     return switch (state) {
       case PROBE -> !probeSent && !fetching;
-      case REPLICATE -> window.hasRoom() && !fetching;
+      case REPLICATE -> window.size() < maxAppends && window.bytes() < maxBytes && !fetching;
       case SNAPSHOT -> false;
     };
+  }
+
+  /**
+   * Returns the bytes in flight that suit the link. Entries for which a commit may still wait have
+   * no such bound, so a burst of writes never waits for a measurement.
+   */
+  public long suitableBytes(long commitIndex) {
+    return nextIndex <= commitIndex ? window.suitableBytes() : Long.MAX_VALUE;
+  }
+
+  /** Returns the bytes that suit the next append. An entry that exceeds them goes alone. */
+  public long suitableAppendBytes(long commitIndex) {
+    return isProbing() ? MAX_PROBE_BYTES : suitableBytes(commitIndex) / 2;
   }
 
   public boolean isProbing() {
@@ -165,7 +183,7 @@ public final class Progress {
 
   /** Keeps a large entry out of a probe, which is repeated faster than the entry may travel. */
   public List<LogEntry> toSend(List<LogEntry> entries) {
-    boolean large = !entries.isEmpty() && entries.get(0).sizeBytes() > MAX_PROBE_ENTRY_BYTES;
+    boolean large = !entries.isEmpty() && entries.get(0).sizeBytes() > MAX_PROBE_BYTES;
     return isProbing() && large ? List.of() : entries;
   }
 
@@ -182,7 +200,7 @@ public final class Progress {
       probeSent = true;
     } else {
       nextIndex = lastIndex + 1;
-      window.sent(lastIndex, bytes);
+      window.sent(lastIndex, bytes, now);
     }
   }
 
@@ -227,7 +245,7 @@ public final class Progress {
     quietSince = now;
     matchIndex = index;
     nextIndex = Math.max(nextIndex, index + 1);
-    window.acknowledged(index);
+    window.acknowledged(index, now);
     boolean resumes = state == State.PROBE || (state == State.SNAPSHOT && index >= snapshotIndex);
     if (resumes) {
       snapshotRetry.reset();
@@ -274,7 +292,7 @@ public final class Progress {
       fetchFailed = false;
       fetching = false;
     }
-    boolean stalled = lost && state == State.REPLICATE && !window.isEmpty();
+    boolean stalled = lost && state == State.REPLICATE && window.size() > 0;
     if (stalled) {
       quietSince = now;
     }

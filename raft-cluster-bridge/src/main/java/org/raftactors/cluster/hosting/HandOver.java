@@ -81,6 +81,9 @@ public final class HandOver {
 
   private static final int RARE_TURN = 15;
 
+  /** A follower that catches up has at least so many bytes in flight. */
+  private static final int FED_BYTES = 8 << 10;
+
   /**
    * A replica to ask.
    *
@@ -186,6 +189,9 @@ public final class HandOver {
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
       boolean isServed = state.hasConnectedMajority(leader, self);
+      if (isServed && feedsANarrowLink(state, leader)) {
+        continue;
+      }
       int toExceed = isServed ? connections.count(self) : -1;
       Predicate<MappedNode> isBetter =
           node ->
@@ -203,6 +209,25 @@ public final class HandOver {
       }
     }
     return handOver.run().thenApply(done -> !handOver.hasTimedOut);
+  }
+
+  /**
+   * Tells whether a leader's own snapshot or entries may be what makes a connection poor. A
+   * successor would then get the same trouble, and would send the same data again.
+   */
+  private static boolean feedsANarrowLink(NodeState state, PartitionStatus leader) {
+    Connections connections = state.presence().connections();
+    List<ReplicaId> fed =
+        leader.peers().stream()
+            .filter(peer -> peer.state().equals("SNAPSHOT") || peer.inflightBytes() >= FED_BYTES)
+            .map(PartitionStatus.Peer::replica)
+            .toList();
+    return Stream.ofNullable(state.routingMap().partition(leader.partition()))
+        .flatMap(partition -> partition.replicas().stream())
+        .filter(replica -> fed.contains(replica.id()))
+        .map(MappedReplica::node)
+        .filter(node -> state.presence().isPresent(node) && !connections.isDeaf(node))
+        .anyMatch(node -> connections.lastingTroubles().contains(node.value()));
   }
 
   /** Reads samples, which each change of role renews. A candidate may lead when it is asked. */

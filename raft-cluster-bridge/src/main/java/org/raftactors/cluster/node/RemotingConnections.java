@@ -20,13 +20,12 @@ import org.raftactors.memory.HeapShare;
  * connection are lost.
  *
  * <p>The limits apply to all incoming connections of a node's actor system, from the first call of
- * {@code RaftNode.get}, but not to a client without a replica. So the heap must also suit the large
- * messages of the application's own actors. Each connection with TLS takes about 100 KB of heap.
+ * {@code RaftNode.get}, but not to a client without a replica. In a guest, they apply only to new
+ * connections. Each connection with TLS takes about 100 KB of heap.
  *
  * <p>Replication links have limits of their own. A link beyond their number is refused, and its
  * messages then use remoting. A frame above 256 KiB waits until there is memory for it, and its
- * link is closed if the frame is still incomplete after {@code
- * raft-actors.replication-link.timeout}.
+ * link may be closed if the frame stalls for {@code raft-actors.replication-link.timeout}.
  */
 final class RemotingConnections {
 
@@ -57,6 +56,7 @@ final class RemotingConnections {
   private final long maxEstablished;
   private final long leastUnfinishedBytes;
   private final HeapShare frames;
+  private final boolean isOwned;
   private final Set<Connection> fresh = new LinkedHashSet<>();
   private final Set<Connection> established = new LinkedHashSet<>();
   private long reads;
@@ -65,11 +65,14 @@ final class RemotingConnections {
    * Makes an empty table whose limits fit the heap.
    *
    * @param leastUnfinishedBytes room for unfinished frames if their share of the heap is less
+   * @param isOwned false if the connections also carry messages of the application
    */
-  RemotingConnections(long heapBytes, HeapShare frames, long leastUnfinishedBytes) {
+  RemotingConnections(
+      long heapBytes, HeapShare frames, long leastUnfinishedBytes, boolean isOwned) {
     maxNew = Math.min(MAX_NEW, heapBytes / HEAP_PER_NEW);
     maxEstablished = Math.min(MAX_ESTABLISHED, heapBytes / HEAP_PER_ESTABLISHED);
     this.frames = frames;
+    this.isOwned = isOwned;
     this.leastUnfinishedBytes = leastUnfinishedBytes;
   }
 
@@ -85,7 +88,9 @@ final class RemotingConnections {
   /** Records the state of a connection after it has brought more bytes. */
   synchronized void received(Connection connection, boolean hasFrame, int unfinished) {
     connection.lastHeard = ++reads;
-    if (hasFrame && fresh.remove(connection)) {
+    if (hasFrame && !isOwned) {
+      closed(connection); // The table forgets it, so no limit loses the application's messages.
+    } else if (hasFrame && fresh.remove(connection)) {
       established.add(connection);
       if (established.size() > maxEstablished) {
         evict(

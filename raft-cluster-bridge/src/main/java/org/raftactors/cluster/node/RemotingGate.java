@@ -17,11 +17,13 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
 import org.raftactors.cluster.pekko.InboundFlow;
+import org.raftactors.cluster.pekko.QuickFailureDetector;
 import org.raftactors.memory.HeapShare;
 import org.raftactors.memory.HeapUse;
 import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.remoting.ConnectionWatch;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -47,7 +49,7 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
   private final int longestFrame;
   private final RemotingConnections connections;
 
-  private RemotingGate(Config config, long heapBytes, HeapShare frames) {
+  private RemotingGate(Config config, long heapBytes, HeapShare frames, boolean isOwned) {
     timeout = config.getDuration(ADVANCED + "handshake-timeout");
     long configured =
         Math.max(
@@ -55,17 +57,28 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
             config.getBytes(ADVANCED + "maximum-large-frame-size"));
     longestFrame = Math.toIntExact(Math.max(configured, LEAST_FRAME_LIMIT));
     connections =
-        new RemotingConnections(heapBytes, frames, Math.max(4 * configured, longestFrame));
+        new RemotingConnections(heapBytes, frames, Math.max(4 * configured, longestFrame), isOwned);
   }
 
-  /** Guards the connections that a system accepts from now on, if its remoting uses TCP. */
-  public static void install(ClassicActorSystemProvider owner) {
+  /**
+   * Guards the connections that a system accepts from now on, if its remoting uses TCP. If the node
+   * owns the actor system, it also lets the {@link ConnectionWatch} reset connections early.
+   *
+   * @param formsCluster true if the node forms its Pekko cluster itself
+   */
+  public static void install(ClassicActorSystemProvider owner, boolean formsCluster) {
     ExtendedActorSystem system = (ExtendedActorSystem) owner.classicSystem();
+    boolean isOwned =
+        formsCluster && QuickFailureDetector.isNamedWithoutDowning(system.settings().config());
+    if (isOwned) {
+      ConnectionWatch.get(Adapter.toTyped(system)).ownActorSystem();
+    }
     RemotingGate gate =
         new RemotingGate(
             system.settings().config(),
             ProcessEnvironment.of(system).maxHeapBytes(),
-            MemoryPlan.share(Adapter.toTyped(system), HeapUse.REMOTING_FRAMES));
+            MemoryPlan.share(Adapter.toTyped(system), HeapUse.REMOTING_FRAMES),
+            isOwned);
     try {
       InboundFlow.prepend(system, gate);
     } catch (ReflectiveOperationException | LinkageError otherVersion) {

@@ -38,15 +38,24 @@ public final class QuickFailureDetector implements FailureDetector, FailureDetec
   }
 
   /**
+   * Tells whether the configuration names this detector, as only {@code raft-node.conf} does, and
+   * no downing provider, which an application needs for its own singletons and shards.
+   */
+  public static boolean isNamedWithoutDowning(Config config) {
+    Config cluster = config.getConfig("pekko.cluster");
+    return cluster
+            .getString("failure-detector.implementation-class")
+            .equals(QuickFailureDetector.class.getName())
+        && cluster.getString("downing-provider-class").isEmpty();
+  }
+
+  /**
    * Tells whether a node may make Pekko's verdicts quick. It may if the configuration names this
    * detector and no downing provider, and leaves the timing of verdicts to Pekko's defaults.
    */
   public static boolean isWanted(Config config) {
     Config cluster = config.getConfig("pekko.cluster");
-    return cluster
-            .getString("failure-detector.implementation-class")
-            .equals(QuickFailureDetector.class.getName())
-        && cluster.getString("downing-provider-class").isEmpty()
+    return isNamedWithoutDowning(config)
         && Stream.of(
                 "failure-detector.heartbeat-interval",
                 "failure-detector.acceptable-heartbeat-pause",

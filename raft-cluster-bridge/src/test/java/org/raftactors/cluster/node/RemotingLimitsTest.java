@@ -21,7 +21,7 @@ class RemotingLimitsTest {
   private static final int BUDGET = HEAP / 8;
 
   private RemotingConnections table =
-      new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 8 << 20);
+      new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 8 << 20, true);
   private final List<String> closed = new ArrayList<>();
 
   private static ByteString frame(int length, int bytes) {
@@ -74,7 +74,7 @@ class RemotingLimitsTest {
 
   @Test
   void largeMessagesOfManyNodes_closeNoConnection_whileTheyFitTheHeap() {
-    table = new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 4 * (10 << 20));
+    table = new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 4 * (10 << 20), true);
     for (int i = 0; i < 12; i++) {
       table.received(open("node " + i), true, 10 << 20);
     }
@@ -82,8 +82,20 @@ class RemotingLimitsTest {
   }
 
   @Test
+  void guest_closesNoConnectionThatHasSentAMessage() {
+    table = new RemotingConnections(64 << 20, HeapShare.of(8 << 20), 8 << 20, false);
+    for (int i = 0; i <= 256; i++) {
+      table.received(open("member " + i), true, 1 << 20);
+    }
+    for (int i = 0; i <= 128; i++) {
+      open("silent " + i);
+    }
+    assertThat(closed).containsExactly("silent 0");
+  }
+
+  @Test
   void smallHeap_lowersTheNumbersOfConnections() {
-    table = new RemotingConnections(64 << 20, HeapShare.of(8 << 20), 8 << 20);
+    table = new RemotingConnections(64 << 20, HeapShare.of(8 << 20), 8 << 20, true);
     for (int i = 0; i <= 256; i++) {
       table.received(open("idle " + i), true, 0);
     }

@@ -25,7 +25,7 @@ import org.raftactors.examples.process.Folders;
 public final class Network implements AutoCloseable {
 
   private static final List<String> PROGRAMS =
-      List.of("unshare", "nsenter", "ip", "nft", "conntrack", "socat");
+      List.of("unshare", "nsenter", "ip", "tc", "nft", "conntrack", "socat");
   private static final String NEW_ROUTER = "unshare --user --map-root-user --net";
 
   /** Says that its namespace exists, and keeps it until its input ends. */
@@ -87,9 +87,15 @@ public final class Network implements AutoCloseable {
         "firewall", "ct state established accept", "tcp flags & (syn|ack) == syn accept", "drop");
   }
 
-  /** Ends all faults. */
-  public void repair() {
+  /** Lets all packets pass again, and leaves narrow cables as they are. */
+  public void reconnect() {
     onRouter(words("nft flush ruleset"));
+  }
+
+  /** Ends all faults. */
+  public synchronized void repair() {
+    reconnect();
+    machines.forEach(Machine::widen);
   }
 
   private void filter(String chain, String... rules) {
@@ -152,6 +158,7 @@ public final class Network implements AutoCloseable {
     private final Path namespace;
 
     private final List<Integer> reachedPorts = new ArrayList<>();
+    private boolean isNarrow;
 
     private Machine(int number) {
       subnet = "10.77." + number;
@@ -190,7 +197,26 @@ public final class Network implements AutoCloseable {
       reachedPorts.forEach(this::relay);
     }
 
+    /** Limits the cable to 1 Mbit/s in each direction, with a queue of 200 ms. */
+    public void narrow() {
+      shape("replace", " tbf rate 1mbit burst 8kb latency 200ms");
+      isNarrow = true;
+    }
+
+    private void widen() {
+      if (isNarrow) {
+        shape("delete", "");
+        isNarrow = false;
+      }
+    }
+
+    private void shape(String verb, String queue) {
+      onRouter(words("tc qdisc " + verb + " dev " + cable + " root" + queue));
+      Commands.run(command(words("tc qdisc " + verb + " dev eth0 root" + queue)));
+    }
+
     private void boot() {
+      isNarrow = false;
       Process holder = hold(enter(namespace(router, "net"), words("unshare --net")));
       try {
         Files.deleteIfExists(namespace);

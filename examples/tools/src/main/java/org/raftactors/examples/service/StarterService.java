@@ -7,7 +7,9 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.testkit.ports.FreePorts;
@@ -158,6 +160,15 @@ public final class StarterService extends MoneyService {
       led += each.path("id").asInt() != 0 && each.path("role").asText().equals("leader") ? 1 : 0;
     }
     return led;
+  }
+
+  /** Returns the index that a node has applied in each of its partitions. */
+  Map<Integer, Long> appliedIndexes(Node node) throws IOException {
+    Map<Integer, Long> indexes = new HashMap<>();
+    for (JsonNode each : list(nodes.indexOf(node), "/raft/partitions")) {
+      indexes.put(each.path("id").asInt(), each.path("appliedIndex").asLong());
+    }
+    return indexes;
   }
 
   /** The wallet opens its port when it is ready. */

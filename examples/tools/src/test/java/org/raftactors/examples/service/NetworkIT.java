@@ -3,10 +3,13 @@ package org.raftactors.examples.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -27,6 +30,7 @@ class NetworkIT {
   /** The simulation's judge of healing has the same bound. */
   private static final int HEALING_SECONDS = 10;
 
+  private static final Pattern BREAK = Pattern.compile("are reset|replication link to .* closed");
   private static final Path LOGS = Path.of("target/process-tests/NetworkIT").toAbsolutePath();
   private static final Starter STARTER =
       new Starter(
@@ -85,6 +89,44 @@ class NetworkIT {
               leader.process().awaitExit();
               wallet.start();
             }));
+  }
+
+  /** The node lacks about 2 MB of log, which its link carries in 16 s. */
+  @Test
+  void node_catchesUpWithoutAReset_overANarrowLink() throws Exception {
+    Node late = wallet.nodes().get(2);
+    Network.Machine machine = (Network.Machine) late.host();
+    try (var load = ServiceLoad.impatient(wallet)) {
+      network.isolate(machine);
+      load.balancer().remove(late);
+      load.sendOnly(Request.Action.DEPOSIT);
+      load.offer(500, 30);
+      Map<Integer, Long> wanted = wallet.appliedIndexes(wallet.nodes().get(0));
+      assertThat(wanted).isNotEmpty();
+      long breaksBefore = breaksInTheLogs();
+
+      machine.narrow();
+      network.reconnect();
+
+      assertThat(Service.holdsWithin(90, () -> hasApplied(late, wanted))).as("caught up").isTrue();
+      assertThat(breaksInTheLogs()).as("resets in %s", LOGS).isEqualTo(breaksBefore);
+    } finally {
+      network.repair();
+    }
+    assertThat(wallet.wrongAccounts()).isEmpty();
+  }
+
+  private static boolean hasApplied(Node node, Map<Integer, Long> wanted) throws IOException {
+    Map<Integer, Long> applied = wallet.appliedIndexes(node);
+    return wanted.keySet().stream().allMatch(id -> applied.getOrDefault(id, 0L) >= wanted.get(id));
+  }
+
+  private static long breaksInTheLogs() throws IOException {
+    long count = 0;
+    for (Node node : wallet.nodes()) {
+      count += BREAK.matcher(node.process().output()).results().count();
+    }
+    return count;
   }
 
   private static void assertHealed(JsonNode figures) throws Exception {

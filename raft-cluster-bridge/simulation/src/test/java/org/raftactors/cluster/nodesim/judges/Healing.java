@@ -35,8 +35,9 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
 
 /**
  * Demands that each partition with a connected majority serves within 10 s after the last fault of
- * the network, however long that fault has lasted. The counters that begin with {@code healing}
- * show how often that was judged, and how long the service took to return.
+ * the network, however long that fault has lasted. Guests and clients without a replica have 30 s,
+ * because an early reset would lose messages of their application. The counters that begin with
+ * {@code healing} show how often that was judged, and how long the service took to return.
  *
  * <p><b>After an outage.</b> One fault hits a cluster that has no other fault. Every node and every
  * client without a replica must then write and read every partition that it could use before. Only
@@ -78,7 +79,11 @@ public final class Healing {
 
   /** A caller and a key. The caller is null while its node is down or has yet to start. */
   private record Use(
-      String name, Supplier<@Nullable Caller> caller, BooleanSupplier isGone, String key) {
+      String name,
+      boolean isNode,
+      Supplier<@Nullable Caller> caller,
+      BooleanSupplier isGone,
+      String key) {
     @Override
     public String toString() {
       return key + " through " + name;
@@ -107,7 +112,7 @@ public final class Healing {
     world.runUntil(site.network()::isFaultless, Progress.PATIENCE);
     List<Use> uses = uses(clients);
     List<Use> open = tryAll(uses, clients);
-    world.runUntil(open::isEmpty, Network.HEALS_WITHIN);
+    world.runUntil(open::isEmpty, Network.SHARED_HEALS_WITHIN);
     uses.removeAll(open);
     open.clear();
     List<Machine> serving = site.serving();
@@ -123,8 +128,16 @@ public final class Healing {
     List<Use> late = tryAll(uses, clients);
     List<Machine> resolving = serving.stream().filter(Healing::hasResolver).toList();
     String what = fault.name() + (lasts.toSeconds() < 60 ? "" : " of a minute or more");
-    if (!await(what, late::isEmpty, resolving)) {
-      fail(late, fault.name() + " of " + lasts.toSeconds() + " s");
+    String after = fault.name() + " of " + lasts.toSeconds() + " s";
+    long ended = world.now();
+    if (!await(what, () -> late.stream().noneMatch(Use::isNode), resolving)) {
+      fail(late.stream().filter(Use::isNode).toList(), after);
+      return;
+    }
+    // A restart may have extended the time of the nodes, and clients can only follow them.
+    long left = ended + Network.SHARED_HEALS_WITHIN.toNanos() - world.now();
+    if (!world.runUntil(late::isEmpty, Duration.ofNanos(Math.max(left, WITHIN)))) {
+      fail(late, Network.SHARED_HEALS_WITHIN, after);
     }
   }
 
@@ -165,7 +178,8 @@ public final class Healing {
   boolean await(String after, BooleanSupplier isBack, List<Machine> starting) {
     long begun = world.now();
     long since = begun;
-    while (!isBack.getAsBoolean() && world.now() < Math.min(since + WITHIN, begun + LONGEST)) {
+    long within = site.network().healsWithin().toNanos();
+    while (!isBack.getAsBoolean() && world.now() < Math.min(since + within, begun + LONGEST)) {
       world.runUntil(isBack, Duration.ofMillis(100));
       for (Machine machine : starting) {
         if (machine.isWanted() && !(machine.isUp() && machine.process().wasStartedAt(since))) {
@@ -182,11 +196,14 @@ public final class Healing {
   }
 
   void fail(List<?> late, String after) {
+    fail(late, site.network().healsWithin(), after);
+  }
+
+  private void fail(List<?> late, Duration within, String after) {
     Standstill.fail(
         site,
         JUDGE,
-        "no write and read of %s within %s s after %s"
-            .formatted(late, Network.HEALS_WITHIN.toSeconds(), after));
+        "no write and read of %s within %s s after %s".formatted(late, within.toSeconds(), after));
   }
 
   private List<Use> uses(Clients clients) {
@@ -196,12 +213,13 @@ public final class Healing {
         uses.add(
             new Use(
                 node.name(),
+                true,
                 () -> node.isUp() && node.process().hasNode() ? node.process() : null,
                 () -> site.marks(node).contains(Site.Mark.GONE),
                 key));
       }
       clients.remotes().stream()
-          .map(at -> new Use(at.process().name(), () -> at, () -> !at.isUp(), key))
+          .map(at -> new Use(at.process().name(), false, () -> at, () -> !at.isUp(), key))
           .forEach(uses::add);
     }
     return uses;

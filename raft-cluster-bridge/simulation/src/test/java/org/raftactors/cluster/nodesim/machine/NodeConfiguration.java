@@ -29,7 +29,7 @@ public final class NodeConfiguration {
   }
 
   /** Tells whether a node with these settings includes {@code raft-guest.conf}. */
-  static boolean isGuest(Map<String, ?> settings) {
+  public static boolean isGuest(Map<String, ?> settings) {
     return settings.containsKey("pekko.cluster.roles");
   }
 

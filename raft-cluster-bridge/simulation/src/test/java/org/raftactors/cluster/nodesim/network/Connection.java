@@ -43,6 +43,10 @@ final class Connection {
   private final Queue<Message> queue = new ArrayDeque<>();
   private long unsentBytes;
   private long busyUntil;
+
+  /** The first unsent bytes, which have already had their turns on a {@link Cable}. */
+  private long crossedBytes;
+
   private boolean hasLost;
 
   /** The time for which messages are kept in the current outage, or -1 if there is no outage. */
@@ -117,6 +121,7 @@ final class Connection {
   void close() {
     unsent.clear();
     unsentBytes = 0;
+    crossedBytes = 0;
     if (socket.isStalled()) {
       socket.abort();
     }
@@ -127,14 +132,29 @@ final class Connection {
     while (!unsent.isEmpty()) {
       long wait =
           to != null && to.isFull(port) ? RETRY_NANOS : busyUntil - SOCKET_NANOS - world.now();
+      if (wait <= 0 && to != null) {
+        wait = takeATurn(to);
+      }
       if (wait > 0) {
         world.after(wait, this::resume);
         return;
       }
       Message next = unsent.remove();
       unsentBytes -= next.bytes;
+      crossedBytes = Math.max(0, crossedBytes - next.bytes);
       transmit(next, to);
     }
+  }
+
+  /** Returns the time to wait, or 0 if no narrow link holds up the first unsent message. */
+  private long takeATurn(Endpoint to) {
+    Cable cable = network.cable(from.machine(), to.machine(), port);
+    if (cable == null || crossedBytes >= unsent.element().bytes) {
+      return 0;
+    }
+    long bytes = Math.min(Cable.TURN_BYTES, unsentBytes - crossedBytes);
+    crossedBytes += bytes;
+    return cable.carry(bytes, world.now());
   }
 
   private void resume() {

@@ -93,6 +93,12 @@ public final class Network {
   /** The time after the end of a fault in which the product must have replaced its connections. */
   public static final Duration HEALS_WITHIN = Duration.ofSeconds(10);
 
+  /** The same for guests and clients, which share their connections with the application. */
+  public static final Duration SHARED_HEALS_WITHIN = Duration.ofSeconds(30);
+
+  /** The bandwidth of the narrowest link that the product must cope with, which is 1 Mbit/s. */
+  public static final int NARROW_BYTES_PER_SECOND = 125_000;
+
   private static final long LEAST_DELAY = 50_000;
 
   /** A write with this delay on each of its four ways still takes only two seconds. */
@@ -106,10 +112,12 @@ public final class Network {
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
   private final Map<String, Line> lines = new HashMap<>();
+  private final List<Cable> cables = new ArrayList<>();
   private final List<Repair> repairs = new ArrayList<>();
   private final List<Repair> forgotten = new ArrayList<>();
   private final Set<Address> vanished = new HashSet<>();
   private boolean usesTcp;
+  private Duration healsWithin = HEALS_WITHIN;
   private long bytesPerSecond;
   private long socketBytes = 4 << 20;
   private long lastRepair;
@@ -143,6 +151,16 @@ public final class Network {
    */
   public void useTcp() {
     usesTcp = true;
+  }
+
+  /** Notes that the nodes are guests. */
+  public void shareConnections() {
+    healsWithin = SHARED_HEALS_WITHIN;
+  }
+
+  /** Returns the time in which the connections between nodes must work again after a fault. */
+  public Duration healsWithin() {
+    return healsWithin;
   }
 
   public boolean usesTcp() {
@@ -191,11 +209,32 @@ public final class Network {
   long timeToSend(String from, String to, Port port, int bytes) {
     long nanos = bytesPerSecond == 0 ? 0 : bytes * 1_000_000_000L / bytesPerSecond;
     for (Fault fault : faults) {
-      if (fault.bytesPerSecond > 0 && fault.hits(from, to, port)) {
+      if (fault.bytesPerSecond > 0
+          && fault.hits(from, to, port)
+          && cables.stream().noneMatch(cable -> cable.fault().equals(fault))) {
         nanos = Math.max(nanos, bytes * 1_000_000_000L / fault.bytesPerSecond);
       }
     }
     return nanos;
+  }
+
+  /** Adds the fault that all connections from some machines to others share one narrow link. */
+  public Cable narrow(Set<String> from, Set<String> to) {
+    Cable cable =
+        new Cable(new Fault(from, to, Set.of(Port.values()), 0, 0, NARROW_BYTES_PER_SECOND));
+    cables.add(cable);
+    add(cable.fault());
+    return cable;
+  }
+
+  /** Returns the narrow link that a connection crosses, if there is one. */
+  @Nullable Cable cable(String from, String to, Port port) {
+    for (Cable cable : cables) {
+      if (cable.fault().hits(from, to, port)) {
+        return cable;
+      }
+    }
+    return null;
   }
 
   /** Returns the endpoints of all living processes, in the order of their names. */
@@ -240,6 +279,7 @@ public final class Network {
 
   public void remove(Fault fault) {
     faults.remove(fault);
+    cables.removeIf(cable -> cable.fault().equals(fault));
     repaired(fault);
   }
 
@@ -270,7 +310,7 @@ public final class Network {
 
   /** Tells whether two machines have a sound network, and their connections must work again. */
   public boolean hasHealed(String one, String other) {
-    long since = world.now() - HEALS_WITHIN.toNanos();
+    long since = world.now() - healsWithin.toNanos();
     return isSound(one, other)
         && !(usesTcp
             && repairs.stream()

@@ -25,12 +25,12 @@ import org.raftactors.util.BackOff;
 /**
  * The model of the replication links of one process. A link opens shortly after its first use, and
  * closes when its peer has ended or has not answered for the time-out of the real links. Their
- * pings wait in the same queue as the messages, so a long backlog counts as silence. A connection
- * for clients also closes when the network has dropped one of its frames, since TCP loses nothing
- * otherwise. The end of a process makes the links to it lost at once, unless its machine has lost
- * power or is cut off. If the network uses TCP, a link whose socket is silent closes like any other
- * silent link, and the pause between two attempts to open it doubles as that of the real links
- * does.
+ * pings wait in the same queue as the messages, so a backlog makes a link doubtful, but does not
+ * close it. A connection for clients also closes when the network has dropped one of its frames,
+ * since TCP loses nothing otherwise. The end of a process makes the links to it lost at once,
+ * unless its machine has lost power or is cut off. If the network uses TCP, a link whose socket is
+ * silent closes like any other silent link, and the pause between two attempts to open it doubles
+ * as that of the real links does.
  */
 public final class SimulatedLinks implements ReplicaLinks {
 
@@ -84,7 +84,10 @@ public final class SimulatedLinks implements ReplicaLinks {
       } else if (silentSince < 0) {
         silentSince = world.now();
       }
-      if (open != null && (peer == null || silentFor(TIMEOUT))) {
+      if (open != null && (peer == null || hasNotAnsweredFor(TIMEOUT))) {
+        if (peer != null && endpoint.network().isUncut(endpoint.machine(), peer.machine())) {
+          world.count("link given up");
+        }
         open.close();
         open = null;
         backOff(0);
@@ -153,8 +156,11 @@ public final class SimulatedLinks implements ReplicaLinks {
     }
 
     private boolean silentFor(long nanos) {
-      return (silentSince >= 0 && world.now() - silentSince > nanos)
-          || (open != null && open.backlogNanos() > nanos);
+      return hasNotAnsweredFor(nanos) || (open != null && open.backlogNanos() > nanos);
+    }
+
+    private boolean hasNotAnsweredFor(long nanos) {
+      return silentSince >= 0 && world.now() - silentSince > nanos;
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.resources;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.raftactors.cluster.nodesim.network.Cable;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Action;
@@ -18,7 +19,23 @@ public enum LineFault implements Action {
     boolean isHeavy = on.site().shape().settings().containsKey(HeavySchedules.SETTING);
     int direction = on.random().nextInt(3);
     narrow(on, on.target().name(), isHeavy ? 32 << 10 : 4 << 10, direction != 0, direction != 1);
+    if (on.site().network().usesTcp()) {
+      shareACable(on);
+    }
     return true;
+  }
+
+  /** Lets all connections between the target and the other machines share 1 Mbit/s. */
+  private static void shareACable(Occasion on) {
+    Network network = on.site().network();
+    Set<String> one = Set.of(on.target().name());
+    Set<String> others = new TreeSet<>();
+    on.site().machines().forEach(each -> others.add(each.name()));
+    others.removeAll(one);
+    List<Cable> cables = List.of(network.narrow(others, one), network.narrow(one, others));
+    on.endsWith(
+        "end of the narrow link of " + on.target(),
+        () -> cables.forEach(cable -> network.remove(cable.fault())));
   }
 
   /** Narrows the connections of a machine or a client, to some multiple of a least bandwidth. */

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
@@ -87,6 +88,9 @@ public final class Site {
     this.network = new Network(world, shape.networkNanos());
     if (shape.settings().containsKey(Network.TCP)) {
       network.useTcp();
+    }
+    if (NodeConfiguration.isGuest(shape.settings())) {
+      network.shareConnections();
     }
     this.fewestVoters = shape.nodes();
     onNewMachine(logs::follow);

@@ -1,0 +1,50 @@
+package org.raftactors.core.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InflightWindowTest {
+
+  private static final long MOST_BYTES = 4 << 20;
+  private static final long FAST = 1_000_000_000;
+  private static final long NARROW = 125_000;
+
+  private final InflightWindow window = new InflightWindow();
+  private long now;
+  private long index;
+
+  /** Sends a whole window, and awaits its acknowledgement. Returns the next window. */
+  private long rounds(int count, long bytesPerSecond, long delayMillis) {
+    for (int round = 0; round < count; round++) {
+      long bytes = Math.min(MOST_BYTES, window.suitableBytes());
+      window.sent(++index, bytes, now);
+      now += delayMillis * 1_000_000 + bytes * 1_000_000_000 / bytesPerSecond;
+      window.acknowledged(index, now);
+    }
+    return window.suitableBytes();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "100, 3", "1000, 13"})
+  void fastLink_soonGetsTheWholeWindow_howeverLongItsRoundTrip(long millis, int rounds) {
+    assertThat(rounds(rounds, FAST, millis)).isGreaterThanOrEqualTo(MOST_BYTES);
+  }
+
+  @Test
+  void linkThatNarrows_getsLessThanASecondOfBytes() {
+    rounds(5, FAST, 1);
+
+    assertThat(rounds(1, NARROW, 1)).isBetween(NARROW / 4, NARROW);
+    assertThat(rounds(100, NARROW, 1)).isBetween(NARROW / 4, NARROW);
+  }
+
+  @Test
+  void diskThatTurnsSlow_getsTheWholeWindowAgain() {
+    rounds(5, FAST, 1);
+
+    assertThat(rounds(40, FAST, 1000)).isGreaterThanOrEqualTo(MOST_BYTES);
+  }
+}
