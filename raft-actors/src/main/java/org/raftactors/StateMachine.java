@@ -175,7 +175,8 @@ public interface StateMachine<C, Q, R> {
    * its node is stopped and started again within one process. Not called if the process is killed.
    *
    * <p>Runs on the thread of whatever was last: that of the state machine, or one that may block.
-   * Until it returns, the actor system may wait with its termination.
+   * The actor system may wait for it with its termination, but gives up on the state machine's
+   * thread after 30 s or more.
    *
    * <p>Two instances of a replica therefore never have its storage open at once, even if the
    * replica crashed during {@link #restore}. Until this method has returned, the restarted replica

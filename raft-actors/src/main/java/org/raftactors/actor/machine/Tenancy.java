@@ -71,6 +71,7 @@ public final class Tenancy {
   private boolean open;
   private volatile boolean left;
   private boolean over;
+  private volatile boolean closed;
 
   /** Reported since the present attempt to start the state machine began. */
   private volatile @Nullable StorageFailure failure;
@@ -134,6 +135,11 @@ public final class Tenancy {
   /** Tells whether the host has begun, and has not yet stopped. */
   public synchronized boolean isRunning() {
     return uses.containsKey(Use.RUNNING);
+  }
+
+  /** Tells whether the tenancy is over, and each call of {@code close} has returned. */
+  public boolean isClosed() {
+    return closed;
   }
 
   /** The incarnation has ended, or is about to. */
@@ -432,6 +438,7 @@ public final class Tenancy {
     }
     guests().forEach(this::dismiss);
     close(takeMachine());
+    closed = true;
     resultMemory.leave();
     whenOver.accept(this);
   }
