@@ -509,7 +509,8 @@ public final class RaftProjection<C, Q, R, T> {
    * work}. The runner stops with the actor, and the actor fails if the runner fails.
    *
    * @return a behavior that stops its runner, and then itself, when it receives {@code Done}. It
-   *     waits for the runner as long as {@link Running#stop} does
+   *     waits for the present call of the handler or the store without a limit, so that a successor
+   *     which starts after its end cannot overtake that call
    */
   public Behavior<Done> behavior() {
     return behavior(false);
@@ -522,11 +523,7 @@ public final class RaftProjection<C, Q, R, T> {
               context.pipeToSelf(running.ended, (done, failure) -> running);
               return Behaviors.receive(Object.class)
                   .onMessage(Running.class, any -> afterEnd(running))
-                  .onAnyMessage(
-                      any -> {
-                        context.pipeToSelf(running.stop(), (done, failure) -> running);
-                        return Behaviors.same();
-                      })
+                  .onAnyMessage(any -> stopping(running))
                   .onSignal(PostStop.class, any -> stopping(running))
                   .build();
             })

@@ -128,7 +128,7 @@ class BoundedStopsTest {
   }
 
   @Test
-  void actorOfAProjection_stops_whileItsStoreHangs() {
+  void actorOfAProjection_makesNoRoomForASuccessor_untilItsHangingCallReturns() {
     CompletableFuture<Done> stopped = new CompletableFuture<>();
     Behavior<Done> parent =
         Behaviors.setup(
@@ -145,8 +145,10 @@ class BoundedStopsTest {
                 CompletableFuture.completedStage(
                     system.systemActorOf(parent, "parent", Props.empty())));
 
-    cluster.pass(40);
+    cluster.pass(HANGS_FOR - 10);
+    assertThat(stopped).isNotDone();
 
+    cluster.pass(20);
     assertThat(stopped).isDone();
   }
 
