@@ -99,6 +99,39 @@ class KnownReleasesTest {
     }
   }
 
+  @Test
+  void newNode_joins_ifOnlyOneOfItsInitialNodesRemembersTheLostFounder() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
+      Machine forgetful = cluster.node(1);
+      cluster.site.machines().forEach(Machine::start);
+      await(
+          cluster,
+          () ->
+              forgetful.isUp()
+                  && forgetful.process().hasNode()
+                  && !forgetful.process().state().clusterId().isEmpty());
+      forgetful.kill();
+      await(cluster, () -> cluster.site.serving().contains(cluster.node(2)));
+      cluster.node(3).retire();
+      cluster.node(2).kill();
+      cluster.node(2).start();
+      forgetful.start();
+      cluster.pass(20);
+      assertThat(List.of(1, 2))
+          .filteredOn(
+              number -> {
+                var state = cluster.node(number).process().state();
+                return state.releases().objectionToLeave(state.map(), new NodeId("n3")).isEmpty();
+              })
+          .as("the nodes that remember n3")
+          .containsExactly(2);
+
+      Machine joiner = NodeCall.join(cluster.site, null);
+
+      await(cluster, () -> cluster.site.serving().contains(joiner));
+    }
+  }
+
   private static void loseAFounderAndRestartTheOthers(SteeredCluster cluster) {
     cluster.site.machines().forEach(Machine::start);
     await(cluster, () -> cluster.site.serving().size() == 3);

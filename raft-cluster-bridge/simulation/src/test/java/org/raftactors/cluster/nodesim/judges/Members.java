@@ -110,13 +110,24 @@ final class Members {
       return false;
     }
     List<Machine> group = Plans.groupFor(site, List.of(Majorities.SYSTEM));
-    List<?> contacts = (List<?>) joiner.settings().get("raft-actors.node.initial-nodes");
     // known-limits.md, "Lost snapshots, or no room for them": the map may come as a snapshot.
     return Majorities.hasWorkingDisk(site, joiner)
         && joiner.room().isEnoughForSnapshots()
-        && group.stream().anyMatch(each -> each != joiner && contacts.contains(each.rosterEntry()))
+        && group.stream().anyMatch(each -> isAsked(each, joiner))
         && site.serving().stream()
             .allMatch(each -> site.network().isSound(each.name(), joiner.name()));
+  }
+
+  /** A joiner asks its initial nodes in turn. */
+  private static boolean isAsked(Machine machine, Machine joiner) {
+    List<?> contacts = (List<?>) joiner.settings().get("raft-actors.node.initial-nodes");
+    return machine != joiner && contacts.contains(machine.rosterEntry());
+  }
+
+  private static boolean knowsAllReleases(Machine machine) {
+    var state = machine.process().state();
+    return state.map().nodes().stream()
+        .allMatch(node -> state.releases().objectionToLeave(state.map(), node.id()).isEmpty());
   }
 
   /** Applies the excuses for a joiner that has a working system partition. */
@@ -127,7 +138,8 @@ final class Members {
     for (Machine at : serving) {
       ClusterMap map = at.process().state().map();
       if (map.level() == 0
-          && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))) {
+          && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))
+          && serving.stream().noneMatch(each -> isAsked(each, joiner) && knowsAllReleases(each))) {
         excuse = "the release of a founder is unknown";
       } else if (map.system().move().isPresent()
           && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))) {
