@@ -154,8 +154,10 @@ class OperatedCallsTest {
           .contains("Cancelled calls: 0.");
       assertThat(admin("cancel-calls", "ann", id)).contains("Cancelled calls: 1.");
       // Each command of this state machine makes its calls again, the deadline's command included.
-      await().atMost(CEILING).until(() -> admin("calls", "--all").lines().count() == 2 * CALLS);
-      assertThat(admin("cancel-calls", "--kind", "charge", "--older-than", "0s"))
+      await()
+          .atMost(CEILING)
+          .until(() -> admin("calls", "--all", "--older-than", "1s").lines().count() == 2 * CALLS);
+      assertThat(admin("cancel-calls", "--kind", "charge", "--older-than", "1s"))
           .contains("Cancelled calls: 1.", "no deadline", "--silently");
       assertThat(charged).isEmpty();
 

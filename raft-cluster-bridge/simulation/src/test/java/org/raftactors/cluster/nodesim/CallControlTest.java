@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
+import org.raftactors.calls.attempts.Attempts;
+import org.raftactors.calls.attempts.KindStatus;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
@@ -191,7 +193,6 @@ class CallControlTest {
     chargeIn(lone, "a");
     // Only a later entry lets a node know by itself that the creation is committed.
     cluster.nodes.ask(cluster.nodes.node(1), at -> at.cluster().data().put("any", "value"));
-    cluster.nodes.pass(1);
     String holder =
         cluster
             .nodes
@@ -216,9 +217,16 @@ class CallControlTest {
     assertThat(paused).isInstanceOf(ClusterChange.Unknown.class);
     assertThat(paused.toString()).contains(holder + " does not answer");
     cluster.tried.clear();
-    others.forEach(Machine::kill);
     down.start();
-    cluster.nodes.pass(30);
+    cluster.nodes.world.runUntil(
+        () -> down.process().hasNode() && down.process().state().replica(lone).isPresent(),
+        Duration.ofMinutes(1));
+    others.forEach(Machine::kill);
+    cluster.nodes.pass(15);
+    assertThat(down.process().state().routingMap().pausesCalls("charge")).isFalse();
+    assertThat(Attempts.get(down.process().system()).status())
+        .flatMap(KindStatus::waiting)
+        .hasSize(1);
     cluster.nodes.start();
 
     assertThat(cluster.tried).isEmpty();
