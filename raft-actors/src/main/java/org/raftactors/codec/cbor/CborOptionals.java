@@ -67,7 +67,8 @@ final class CborOptionals extends BeanDeserializerModifier {
     for (Field field : FIELDS.get(read.getClass())) {
       if (!showsNull(field, read)) {
         continue;
-      } else if (!Replaying.isUnderWay()) {
+      }
+      if (!Replaying.isUnderWay()) {
         Replaying.noteOtherValues();
         field.member().setValue(read, EMPTY.get(field.member().getRawType()));
       } else if (warned.add(field)) {
