@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,8 +102,13 @@ class NetworkIT {
       load.balancer().remove(late);
       load.sendOnly(Request.Action.DEPOSIT);
       load.offer(500, 30);
-      Map<Integer, Long> wanted = wallet.appliedIndexes(wallet.nodes().get(0));
-      assertThat(wanted).isNotEmpty();
+      Map<Integer, Long> wanted = new HashMap<>();
+      wallet.await(
+          "the indexes of the first node",
+          () -> {
+            wanted.putAll(wallet.appliedIndexes(wallet.nodes().get(0)));
+            return !wanted.isEmpty();
+          });
       long breaksBefore = breaksInTheLogs();
 
       machine.narrow();
