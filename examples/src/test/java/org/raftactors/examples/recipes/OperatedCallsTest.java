@@ -117,8 +117,8 @@ class OperatedCallsTest {
       cluster.awaitReady();
       serve(cluster, node);
       awaitFinding("`resume-calls`");
-      // A new leader would wait for two seconds even if nothing held its calls.
-      await().during(Duration.ofSeconds(4)).atMost(CEILING).until(charged::isEmpty);
+      // A new leader would wait for four seconds even if nothing held its calls.
+      await().during(Duration.ofSeconds(6)).atMost(CEILING).until(charged::isEmpty);
 
       assertThat(admin("resume-calls")).contains("may attempt");
       await().atMost(CEILING).until(() -> charged.size() == CALLS);
