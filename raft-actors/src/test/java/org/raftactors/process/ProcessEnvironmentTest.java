@@ -48,7 +48,7 @@ class ProcessEnvironmentTest {
   }
 
   @Test
-  void tasksOfASystem_haveItsClassLoader_whicheverThreadStartsThem() {
+  void tasksOfASystem_haveItsClassLoader_fromAnyThread() {
     ClassLoader own = new ClassLoader(getClass().getClassLoader()) {};
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "own", BootstrapSetup.create().withClassloader(own));

@@ -53,7 +53,7 @@ class SteadyClockTest {
   }
 
   @Test
-  void leapBackward_isFollowedAtOnce_andSoIsItsUndoing() {
+  void leapBackwardAndItsUndoing_areFollowedAtOnce() {
     wrong = -HOUR;
     assertThat(leapAfter(0)).isEqualTo(-HOUR);
     assertThat(leapAfter(60)).isEqualTo(-HOUR);

@@ -193,7 +193,7 @@ class WatchedAddressTest {
   }
 
   @Test
-  void sharedSockets_areSparedForTheLeastTime_alsoWhileTheyConnect() {
+  void sharedSockets_areSparedForTheLeastTime_whileTheyConnectToo() {
     leastTicks = 40;
     open(false);
     run(42, NONE);

@@ -96,7 +96,7 @@ class OldRestoresTest {
   }
 
   @Test
-  void retry_comesThreeDaysAfterTheDueDate_evenIfTheFirstTryWasInDoubt() {
+  void retry_comesThreeDaysAfterTheDueDate_despiteAFirstTryInDoubt() {
     provider.modes = reference -> Mode.FAILS;
     subscribe(BILLING);
     kit.advance(ofDays(2));

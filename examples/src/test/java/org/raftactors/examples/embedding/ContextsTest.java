@@ -19,7 +19,7 @@ class ContextsTest {
 
   @Test
   @Tag("long")
-  void applicationsCode_hasItsOwnContext_amongManyRequests() {
+  void applicationsCode_hasItsOwnContext_withManyRequests() {
     assertThat(new MixedCallers().run(folder.toString(), OpenTelemetry.noop())).isEmpty();
   }
 

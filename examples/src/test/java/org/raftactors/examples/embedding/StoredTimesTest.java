@@ -36,12 +36,12 @@ class StoredTimesTest {
 
   /** Runs the check with another Jackson. */
   public static void main(String[] args) {
-    new StoredTimesTest().times_areStoredAsTheirSeconds_alsoIfTheyAreNegative();
+    new StoredTimesTest().times_areStoredAsTheirSeconds_whetherOrNotTheyAreNegative();
     System.out.println("Checked Jackson " + new ObjectMapper().version());
   }
 
   @Test
-  void times_areStoredAsTheirSeconds_alsoIfTheyAreNegative() {
+  void times_areStoredAsTheirSeconds_whetherOrNotTheyAreNegative() {
     for (long nanos :
         List.of(
             1_500_000_000L, -1L, -500_000_000L, -1_000_000_000L, -1_500_000_000L, Long.MIN_VALUE)) {

@@ -87,7 +87,7 @@ class WalletSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, true", "localhost, true", "n2.example.com, false", "192.0.2.2, false"})
-  void cluster_isCreatedUnasked_onlyOnLoopback(String host, boolean creates) throws IOException {
+  void cluster_isCreatedUnaskedOnlyOnLoopback(String host, boolean creates) throws IOException {
     String nodes = "raft-actors.node.initial-nodes = [\"n1@127.0.0.1:1\", \"n2@%s:2\"]";
     String file = Files.writeString(jar.resolve("nodes.conf"), nodes.formatted(host)).toString();
 

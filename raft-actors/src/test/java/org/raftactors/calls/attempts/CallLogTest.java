@@ -85,7 +85,7 @@ class CallLogTest {
   }
 
   @Test
-  void lastingHold_isLoggedOnceWithTheWayOut_andABriefOneIsNot() {
+  void hold_isLoggedOnceWithTheWayOut_unlessItIsBrief() {
     var partition = leader("fax", (call, request) -> completedFuture(request));
     partition.isOfNode = true;
     partition.lead().call("fax", "a");
@@ -112,7 +112,7 @@ class CallLogTest {
   }
 
   @Test
-  void outcomeAfterATimeout_isLogged_evenWithoutACommand() {
+  void outcomeAfterATimeout_isLogged_withOrWithoutACommand() {
     var answer = new CompletableFuture<@Nullable String>();
     var partition = leader("late", (call, request) -> answer.minimalCompletionStage());
     partition.call("late", "k");

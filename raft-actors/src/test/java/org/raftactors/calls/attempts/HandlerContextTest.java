@@ -58,7 +58,7 @@ class HandlerContextTest {
   }
 
   @Test
-  void outcomeOfAStage_isEncodedWithTheApplicationsClasses_andItsThreadKeepsItsOwn() {
+  void outcomeOfAStage_isEncodedWithTheApplicationsClasses_whileItsThreadKeepsItsOwn() {
     CompletableFuture<String> answer = new CompletableFuture<>();
     FakePartition partition = partition((call, request) -> answer);
     partition.commands =

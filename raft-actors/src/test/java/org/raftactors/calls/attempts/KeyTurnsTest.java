@@ -23,7 +23,7 @@ class KeyTurnsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void healthyKeys_areAttemptedAtOnce_besideABusyKeyThatHangsOrFails(boolean hangs) {
+  void healthyKeys_areAttemptedAtOnce_whileABusyKeyHangsOrFails(boolean hangs) {
     node.provider =
         key -> !key.equals("bad") ? completedFuture(key) : hangs ? hang(key) : refuse(key);
     partition.lead().callsOfOneKey(CHARGE, "bad", 5_000);
@@ -66,7 +66,7 @@ class KeyTurnsTest {
   }
 
   @Test
-  void busyKey_leavesRoomInTheLine_soThatNewCallsOfOthersAreNoRetries() {
+  void busyKey_leavesRoomInTheLine_forTheNewCallsOfOthers() {
     node.provider = key -> key.equals("good") ? completedFuture(key) : hang(key);
     partition.calls(CHARGE, "old", 100);
     partition.lead();
@@ -95,7 +95,7 @@ class KeyTurnsTest {
   }
 
   @Test
-  void backlogOfOneKey_costsARetryFewRows_andDrainsThroughItsShare() {
+  void backlogOfOneKey_costsARetryFewRowsAndDrainsThroughItsShare() {
     node.provider = Charges::refuse;
     partition.callsOfOneKey(CHARGE, "k", 10_000);
     time.pass(230);

@@ -30,7 +30,7 @@ class KindStatusTest {
   }
 
   @Test
-  void signal_needsTwentySecondsAndThreeKeys_andEndsWithASuccess() {
+  void signal_needsTwentySecondsAndThreeKeys_withoutASuccess() {
     node.provider = key -> key.equals("good") ? completedFuture(key) : refuse(key);
     partition.lead().calls(CHARGE, "k", 2);
     time.pass(30);
@@ -60,7 +60,7 @@ class KindStatusTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void expiredCalls_raiseTheSignal_onlyIfLogTimeDisagrees(boolean clockIsAhead) {
+  void expiredCalls_raiseTheSignal_unlessLogTimeAgrees(boolean clockIsAhead) {
     partition.logAheadMillis = clockIsAhead ? -3_600_000 : 0;
     partition.lead();
     List.of("a", "b", "c").forEach(key -> partition.call(CHARGE, key, time.wallClockMillis() - 1));

@@ -34,7 +34,7 @@ class OverdueAttemptsTest {
   }
 
   @Test
-  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeout_andItsOutcomeStillCounts() {
+  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeout_whileItsOutcomeStillCounts() {
     CompletableFuture<String> answer = new CompletableFuture<>();
     node.provider = key -> node.tries.size() == 1 ? answer.minimalCompletionStage() : refuse(key);
     partition.lead().call(CHARGE, "a");
@@ -50,7 +50,7 @@ class OverdueAttemptsTest {
 
   /** A handler stands for a thread that hangs by letting the time pass within it. */
   @Test
-  void threadsThatNeverReturn_areAbandonedUpToALimit_whichTheirReturnRestores() {
+  void hangingThreads_areAbandonedUpToALimit_untilTheyReturn() {
     partition.lead();
     for (int round = 0; round < 2; round++) {
       long end = time.nanos() + Duration.ofHours(1).toNanos();
@@ -71,7 +71,7 @@ class OverdueAttemptsTest {
   }
 
   @Test
-  void runningRequests_fitAPartOfTheHeap_whateverTheLimitIs() {
+  void runningRequests_fitAPartOfTheHeap_withAnyLimit() {
     Charges small = new Charges();
     small.time.heapBytes = 256 << 20;
     small.provider = Charges::hang;

@@ -50,7 +50,7 @@ class PaceTest {
   }
 
   @Test
-  void pause_startsNoAttemptOfTheNode_butLetsRunningOnesAndGroupsGoOn() {
+  void pause_startsNoAttemptOfTheNode_whileRunningOnesAndGroupsGoOn() {
     Set<String> paused = new HashSet<>();
     node.attempts.followCluster(paused::contains, () -> 1);
     node.provider = key -> time.answerIn(5_000, key);

@@ -28,7 +28,7 @@ class RefusedOutcomesTest {
   }
 
   @Test
-  void badDeployment_getsOneAttemptASecondOnANode_whichItsPartitionsShare() {
+  void badDeployment_getsOneAttemptASecondOnANode_forAllItsPartitions() {
     node.provider = key -> time.answerIn(50, key);
     List<FakePartition> all =
         List.of(partition, node.partition(2).lead(), node.partition(3).lead());

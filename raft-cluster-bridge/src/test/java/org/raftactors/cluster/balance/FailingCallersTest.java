@@ -50,7 +50,7 @@ class FailingCallersTest {
   }
 
   @Test
-  void nobody_isAvoided_besideAnEarlierRelease() {
+  void nobody_isAvoided_whileANodeRunsAnEarlierRelease() {
     olderNode = "c";
     assertThat(avoided("a", "")).isEmpty();
   }

@@ -96,7 +96,7 @@ class LevelGateTest {
   }
 
   @Test
-  void levelOfABackup_givesWayToThatFromAnEarlierProcess_unlikeALevelThatTheNodeHasWritten() {
+  void levelInTheMap_givesWayToThatFromAnEarlierProcess_unlessTheNodeHasWrittenIt() {
     int level = Feature.RECORDING.level();
     introduce(Feature.HOSTED_ENTRIES.level());
     raise();

@@ -185,7 +185,7 @@ class AdminRoutesTest {
   }
 
   @Test
-  void readiness_ignoresLeaderlessPartitions_onlyIfAsked() throws Exception {
+  void readiness_countsLeaderlessPartitions_unlessAskedToIgnoreThem() throws Exception {
     node.ready = false;
     answers(503, "{\"ready\":false,\"problems\":[\"not yet\"]}", "GET", "/health/ready");
     assertThat(send("GET", "/health/ready?ignore=leaderless").statusCode()).isEqualTo(200);

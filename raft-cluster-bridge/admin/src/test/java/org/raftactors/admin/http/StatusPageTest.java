@@ -242,7 +242,7 @@ class StatusPageTest {
   }
 
   @Test
-  void page_showsTheCallsOfEachKind_summedOverAllNodes() throws IOException {
+  void page_showsTheCallsOfEachKind_overAllNodes() throws IOException {
     var kinds =
         List.of(
             new CallFacts.Kind("charge", false, false, 8, 0),

@@ -74,7 +74,7 @@ class CallControlTest {
   }
 
   @Test
-  void cancelledCall_givesOneCommand_whicheverOutcomeComesFirst() {
+  void cancelledCall_givesOneCommand_whetherOrNotAnOutcomeComesFirst() {
     cluster = new CallingCluster(3);
     List<String> keys = keys("k", 12);
     List<CompletableFuture<String>> answers = new ArrayList<>();
@@ -142,7 +142,7 @@ class CallControlTest {
   }
 
   @Test
-  void wrongKindKeyOrId_isNamed_andChangesNothing() {
+  void wrongKindKeyOrId_isNamedAndChangesNothing() {
     cluster = new CallingCluster(1);
     String id = cluster.send("charge", List.of("a")).get(0);
     long version = cluster.nodes.node(1).process().state().map().version();
@@ -187,7 +187,7 @@ class CallControlTest {
 
   /** The node leads a partition of its own, so it needs no other node to make attempts. */
   @Test
-  void nodeThatWasDown_isNamed_andAttemptsNothingBeforeItKnowsThePause() {
+  void nodeThatWasDown_isNamedAndAttemptsNothing_beforeItKnowsThePause() {
     cluster = new CallingCluster(3);
     PartitionId lone = createAlone("lone");
     chargeIn(lone, "a");

@@ -13,7 +13,7 @@ import org.raftactors.cluster.NodeId;
 class FailingCallerScenariosTest {
 
   @Test
-  void nodeThatFailsAlone_isNamed_andGivesItsLeadershipsAway() {
+  void nodeThatFailsAlone_isNamedAndGivesItsLeadershipsAway() {
     try (var cluster = new CallingCluster(3)) {
       SteeredCluster nodes = cluster.nodes;
       nodes.transfer(1, 1, "n2");

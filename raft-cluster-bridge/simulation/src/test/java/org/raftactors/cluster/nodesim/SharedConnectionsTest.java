@@ -56,7 +56,7 @@ class SharedConnectionsTest {
   }
 
   @Test
-  void client_resetsNothingInAPause_butHealsAfterAFirewallHasForgottenIt() {
+  void client_resetsNothingInAPauseButHeals_afterAFirewallHasForgottenIt() {
     try (CountingCluster cluster = new CountingCluster(1, OWNERS)) {
       RemoteProcess at = cluster.remote();
       cluster.pass(5);

@@ -87,7 +87,7 @@ class NewCallsTest {
   }
 
   @Test
-  void schedule_refusesToReplaceADeadline_onlyInTheCommandThatHasSetIt() {
+  void schedule_refusesToReplaceADeadline_inTheCommandThatHasSetIt() {
     leader.replica.millis = 1_000;
     List<String> ids = new ArrayList<>();
     leader.run(
