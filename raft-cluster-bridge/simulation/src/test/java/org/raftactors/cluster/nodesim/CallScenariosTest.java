@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.raftactors.cluster.nodesim.calls.NarrowFault;
 import org.raftactors.cluster.nodesim.calls.ProviderFault;
 import org.raftactors.cluster.nodesim.calls.SimulatedTracer;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.clients.BadCustomers;
 import org.raftactors.cluster.nodesim.clients.CallLoad;
 import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
@@ -65,7 +67,11 @@ class CallScenariosTest {
         CallLoad.DRAINED),
     /** A backup has a backlog, and its restored cluster makes further calls. */
     RESTORE(CallLoad.HOLD_EXPLAINED, CallHistory.ANSWERED + CallHistory.INHERITED),
-    RECOVERY(CallHistory.ANSWERED + CallHistory.INHERITED);
+    RECOVERY(CallHistory.ANSWERED + CallHistory.INHERITED),
+    /** Nodes stop while their handlers wait, and these turn the interrupts into outcomes. */
+    STOPS(CallHistory.ANSWERED_IN_A_STOP),
+    /** The provider refuses a key and a node, and the run ends with {@link BadCustomers}. */
+    CUSTOMERS(NarrowFault.OF_A_KEY, NarrowFault.OF_A_NODE, BadCustomers.PROMPT);
 
     private final List<String> situations;
 
@@ -75,20 +81,7 @@ class CallScenariosTest {
 
     Schedule draw(long seed) {
       List<Step> steps = new ArrayList<>();
-      if (this == FAULTS) {
-        add(steps, 0, 1, 8, ProviderFault.PROVIDER_ANSWERS_LATE);
-        add(steps, 0, 3, 0, PartitionCall.SPLIT);
-        add(steps, 0, 6, 3, ProcessFault.KILL);
-        add(steps, 0, 9, 3, ProviderFault.PROVIDER_HANGS);
-        add(steps, 0, 12, 2, ProcessFault.STOP);
-        add(steps, 0, 12, 4, ProviderFault.PROVIDER_LOSES_ANSWERS);
-        add(steps, 0, 16, 0, PartitionCall.MERGE);
-        add(steps, 0, 16, 4, ProviderFault.PROVIDER_FAILS);
-      } else {
-        add(steps, 0, 3, 17, ProviderFault.PROVIDER_FAILS);
-        add(steps, 0, 9, 10, this == RESTORE ? BackupAction.BACKUP : NetworkFault.PARTIAL_CUT);
-        add(steps, 0, 19, 0, this == RESTORE ? LossFault.LOSE_ALL : LossFault.LOSE_MAJORITY);
-      }
+      addFaults(steps);
       int rounds = this == RESTORE ? 2 : 1;
       for (int round = 0; round < rounds; round++) {
         for (int second = 2; second < 18; second += 3) {
@@ -100,7 +93,39 @@ class CallScenariosTest {
               this == RESTORE ? 1 : 3, 0, 1_000_000, Map.of("raft-actors.node.partitions", 2));
       return new Schedule(seed, OnDisk.of(shape), rounds, steps)
           .with(Map.of(Bank.SETTING, true, Recording.SETTING, true, WithCalls.SETTING, true))
-          .with(Map.of(NodeConfiguration.NEWEST_LEVEL, true, CallLoad.OUTAGE, this == FAULTS));
+          .with(Map.of(NodeConfiguration.NEWEST_LEVEL, true, CallLoad.OUTAGE, this == FAULTS))
+          .with(Map.of(BadCustomers.SETTING, this == CUSTOMERS));
+    }
+
+    private void addFaults(List<Step> steps) {
+      switch (this) {
+        case FAULTS -> {
+          add(steps, 0, 1, 8, ProviderFault.PROVIDER_ANSWERS_LATE);
+          add(steps, 0, 3, 0, PartitionCall.SPLIT);
+          add(steps, 0, 6, 3, ProcessFault.KILL);
+          add(steps, 0, 9, 3, ProviderFault.PROVIDER_HANGS);
+          add(steps, 0, 12, 2, ProcessFault.STOP);
+          add(steps, 0, 12, 4, ProviderFault.PROVIDER_LOSES_ANSWERS);
+          add(steps, 0, 16, 0, PartitionCall.MERGE);
+          add(steps, 0, 16, 4, ProviderFault.PROVIDER_FAILS);
+        }
+        case RESTORE, RECOVERY -> {
+          add(steps, 0, 3, 17, ProviderFault.PROVIDER_FAILS);
+          add(steps, 0, 9, 10, this == RESTORE ? BackupAction.BACKUP : NetworkFault.PARTIAL_CUT);
+          add(steps, 0, 19, 0, this == RESTORE ? LossFault.LOSE_ALL : LossFault.LOSE_MAJORITY);
+        }
+        case STOPS -> {
+          for (int second = 2; second < 18; second += 6) {
+            add(steps, 0, second - 1, 5, ProviderFault.HANDLER_ANSWERS_INTERRUPTS);
+            add(steps, 0, second + 1, 1, ProcessFault.STOP);
+          }
+        }
+        case CUSTOMERS -> {
+          add(steps, 0, 1, 18, NarrowFault.PROVIDER_REFUSES_A_KEY);
+          add(steps, 0, 2, 8, NarrowFault.PROVIDER_REFUSES_A_NODE);
+          add(steps, 0, 10, 8, NarrowFault.PROVIDER_REFUSES_A_NODE);
+        }
+      }
     }
 
     private static void add(List<Step> steps, int round, int second, int lasts, Action action) {

@@ -12,7 +12,9 @@ public enum ProviderFault implements Action {
   /** The answer takes seconds. A thread ignores its interrupt, and returns the answer. */
   PROVIDER_ANSWERS_LATE,
   /** An attempt has its effect, and then throws. */
-  PROVIDER_LOSES_ANSWERS;
+  PROVIDER_LOSES_ANSWERS,
+  /** An attempt gets no answer, and its handler makes an outcome of the interrupt. */
+  HANDLER_ANSWERS_INTERRUPTS;
 
   @Override
   public boolean perform(Occasion on) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
@@ -43,7 +44,8 @@ public final class WithCalls {
   private static Schedule of(Schedule schedule) {
     RandomGenerator random = new Randoms(schedule.seed()).of("faults of the provider");
     List<Step> steps = new ArrayList<>(schedule.steps());
-    ProviderFault[] faults = ProviderFault.values();
+    List<Action> faults = new ArrayList<>(List.of(ProviderFault.values()));
+    faults.addAll(List.of(NarrowFault.values()));
     long storm = Schedule.STORM.toMillis();
     for (int round = 0; round < schedule.rounds(); round++) {
       for (int left = random.nextInt(1, 4); left > 0; left--) {
@@ -52,7 +54,7 @@ public final class WithCalls {
                 steps.size(),
                 round,
                 Duration.ofMillis(random.nextLong(storm * 3 / 4)),
-                faults[random.nextInt(faults.length)],
+                faults.get(random.nextInt(faults.size())),
                 Trigger.NONE,
                 Duration.ofMillis(random.nextLong(1_000, storm)),
                 random.nextInt(8) == 0 ? 1 : 0));

@@ -61,6 +61,7 @@ public final class CallLoad {
   private final RandomGenerator random;
   private final boolean resumesInStorms;
   private final boolean endsWithAnOutage;
+  private final boolean endsWithBadCustomers;
 
   CallLoad(Site site, Calls calls, Payments payments) {
     this.calls = calls;
@@ -71,6 +72,8 @@ public final class CallLoad {
     this.resumesInStorms = random.nextBoolean();
     this.endsWithAnOutage =
         (boolean) site.shape().settings().getOrDefault(OUTAGE, random.nextInt(4) == 0);
+    this.endsWithBadCustomers =
+        (boolean) site.shape().settings().getOrDefault(BadCustomers.SETTING, random.nextBoolean());
   }
 
   /** Draws a call or a cancellation for a third of the requests. */
@@ -161,6 +164,11 @@ public final class CallLoad {
       return;
     } else if (mayCall && endsWithAnOutage) {
       demandAnOutagesFinding();
+      unused = demandDrain(backups);
+    }
+    if (mayCall && endsWithBadCustomers) {
+      BadCustomers customers = new BadCustomers(calls, payments, provider);
+      Provider.KINDS.forEach(customers::demandPromptAttempts);
       unused = demandDrain(backups);
     }
     demand("explain still reports calls", List::isEmpty);

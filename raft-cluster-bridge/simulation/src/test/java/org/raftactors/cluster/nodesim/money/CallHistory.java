@@ -17,7 +17,8 @@ import org.raftactors.state.Calls;
  * seen. Only a committed call is attempted, always with the same id, and never after its deadline.
  * Its account gets either one outcome that the provider has given, or the command of the deadline.
  * It gets neither only after a null outcome or a cancellation. A restored or recovered cluster
- * attempts nothing until its own operator resumes the calls.
+ * attempts nothing until its own operator resumes the calls. No outcome arrives that a handler has
+ * returned after the interrupts of a stop.
  */
 public final class CallHistory {
 
@@ -32,7 +33,13 @@ public final class CallHistory {
   /** Ends the counters of the calls that a restore or a recovery has brought. */
   public static final String INHERITED = " after a restore or recovery";
 
+  /** Counts the outcomes that handlers have returned after the interrupts of a stop. */
+  public static final String ANSWERED_IN_A_STOP = "calls: answer after the interrupt of a stop";
+
   private static final long NO_DEADLINE = Long.MAX_VALUE;
+
+  /** The number of every such answer. */
+  private static final int IN_A_STOP = -1;
 
   /** A committed call. */
   public static final class Call {
@@ -72,6 +79,10 @@ public final class CallHistory {
 
     public long madeAtMillis() {
       return madeAtMillis;
+    }
+
+    public boolean wasAttempted() {
+      return attempts > 0;
     }
 
     /** Tells whether the call may still have its row. */
@@ -187,9 +198,12 @@ public final class CallHistory {
     }
     call.end = booking;
     String origin = call.isInherited ? INHERITED : "";
-    if (isInFirstState) {
+    if (order.equals(call.order.outcome(IN_A_STOP))) {
+      fail(booking + " has arrived, although a stop had interrupted its attempt");
+    } else if (isInFirstState) {
       return;
-    } else if (order.kind() == Order.Kind.OUTCOME) {
+    }
+    if (order.kind() == Order.Kind.OUTCOME) {
       world.count(ANSWERED + origin);
       if (!call.answers.contains(order)) {
         fail(booking + " has arrived, but was not answered while " + call + " was pending");
@@ -259,6 +273,15 @@ public final class CallHistory {
       world.count("calls: answer after a cancellation");
     }
     return Optional.of(outcome);
+  }
+
+  /**
+   * Returns an outcome that must not end its call, because a stop has interrupted the attempts of
+   * the handler's node. If a null outcome ends it, the call stays owed, which fails the run later.
+   */
+  public Optional<Order> answerInAStop(Order order) {
+    world.count(ANSWERED_IN_A_STOP);
+    return Optional.of(order.outcome(IN_A_STOP)).filter(any -> !order.id().endsWith(Order.SILENT));
   }
 
   /** Notes that an operator is about to ask a node of this cluster to resume its calls. */
