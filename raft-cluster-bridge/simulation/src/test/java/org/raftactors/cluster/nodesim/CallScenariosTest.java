@@ -16,12 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.cluster.nodesim.calls.NarrowFault;
+import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.calls.ProviderFault;
 import org.raftactors.cluster.nodesim.calls.SimulatedTracer;
+import org.raftactors.cluster.nodesim.calls.Starts;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.BadCustomers;
 import org.raftactors.cluster.nodesim.clients.CallLoad;
+import org.raftactors.cluster.nodesim.clients.CallOperator;
 import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
@@ -71,7 +74,9 @@ class CallScenariosTest {
     /** Nodes stop while their handlers wait, and these turn the interrupts into outcomes. */
     STOPS(CallHistory.ANSWERED_IN_A_STOP),
     /** The provider refuses a key and a node, and the run ends with {@link BadCustomers}. */
-    CUSTOMERS(NarrowFault.OF_A_KEY, NarrowFault.OF_A_NODE, BadCustomers.PROMPT);
+    CUSTOMERS(NarrowFault.OF_A_KEY, NarrowFault.OF_A_NODE, BadCustomers.PROMPT),
+    /** The kinds have a rate, and an operator pauses them and cancels calls while nodes restart. */
+    OPERATED(Starts.AT_THE_RATE, CallOperator.PAUSED, CallHistory.CANCELLED);
 
     private final List<String> situations;
 
@@ -94,7 +99,9 @@ class CallScenariosTest {
       return new Schedule(seed, OnDisk.of(shape), rounds, steps)
           .with(Map.of(Bank.SETTING, true, Recording.SETTING, true, WithCalls.SETTING, true))
           .with(Map.of(NodeConfiguration.NEWEST_LEVEL, true, CallLoad.OUTAGE, this == FAULTS))
-          .with(Map.of(BadCustomers.SETTING, this == CUSTOMERS));
+          .with(Map.of(BadCustomers.SETTING, this == CUSTOMERS))
+          .with(Map.of(CallOperator.SETTING, this == OPERATED))
+          .with(Map.of(Provider.RATE, this == OPERATED ? 6 : 0));
     }
 
     private void addFaults(List<Step> steps) {
@@ -119,6 +126,11 @@ class CallScenariosTest {
             add(steps, 0, second - 1, 5, ProviderFault.HANDLER_ANSWERS_INTERRUPTS);
             add(steps, 0, second + 1, 1, ProcessFault.STOP);
           }
+        }
+        case OPERATED -> {
+          add(steps, 0, 1, 6, ProviderFault.PROVIDER_FAILS);
+          add(steps, 0, 9, 1, ProcessFault.KILL);
+          add(steps, 0, 13, 2, ProcessFault.WIDE_POWER_CUT);
         }
         case CUSTOMERS -> {
           add(steps, 0, 1, 18, NarrowFault.PROVIDER_REFUSES_A_KEY);

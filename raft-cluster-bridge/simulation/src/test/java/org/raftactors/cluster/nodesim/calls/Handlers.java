@@ -85,6 +85,7 @@ final class Handlers {
     Attempt begin(Calls.Attempt call, String request) {
       Order order = Order.parse(request);
       long millisLeft = history.attempted(process, call, order);
+      history.starts(name).judge(node, provider.rate);
       running.removeIf(Attempt::mayBeAbandoned);
       if (running.stream().anyMatch(each -> each.order.equals(order))) {
         fail("attempts " + order + " twice at a time");

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.calls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -21,6 +22,9 @@ public final class Provider {
   public static final String MAIL = "mail";
 
   public static final List<String> KINDS = List.of(CHARGE, MAIL);
+
+  /** The setting that gives each kind a rate, in attempts a second. */
+  public static final String RATE = "simulation.rate-of-calls";
 
   /** No process has a longer timeout, and no answer comes later. */
   public static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(8);
@@ -49,11 +53,16 @@ public final class Provider {
 
   final World world;
   final RandomGenerator random;
+
+  /** The attempts a second of each kind, or 0 if the kinds have no rate. */
+  final int rate;
+
   private final List<Trouble> troubles = new ArrayList<>();
   private long unmarkedAttemptAt;
 
-  public Provider(World world) {
+  public Provider(World world, Map<String, Object> settings) {
     this.world = world;
+    this.rate = (int) settings.getOrDefault(RATE, 0);
     this.random = world.random("provider");
   }
 
@@ -87,11 +96,23 @@ public final class Provider {
     Handlers process = new Handlers(this, machine, history);
     Handlers.Kind charges = process.kind(CHARGE);
     Handlers.Kind mails = process.kind(MAIL);
-    return Calls.of(String.class)
-        .onAsync(CHARGE, Charge.class, (call, it) -> charges.begin(call, it.order()).stage())
-        .limit(charges.places, charges.timeout)
-        .on(MAIL, Mail.class, (call, it) -> mails.begin(call, it.order()).block())
-        .limit(mails.places, mails.timeout);
+    Calls<String> first =
+        Calls.of(String.class)
+            .onAsync(CHARGE, Charge.class, (call, it) -> charges.begin(call, it.order()).stage());
+    Calls<String> both =
+        limit(first, charges)
+            .on(MAIL, Mail.class, (call, it) -> mails.begin(call, it.order()).block());
+    return limit(both, mails);
+  }
+
+  private Calls<String> limit(Calls<String> calls, Handlers.Kind last) {
+    Calls<String> limited = calls.limit(last.places, last.timeout);
+    return rate == 0 ? limited : limited.rate(rate, Duration.ofSeconds(1));
+  }
+
+  /** Returns the time that the rate puts between the attempts of one of so many nodes. */
+  public Duration spacing(int nodes) {
+    return rate == 0 ? Duration.ZERO : Duration.ofSeconds(nodes).dividedBy(rate);
   }
 
   @Nullable Trouble drawTrouble(String key, Machine caller) {

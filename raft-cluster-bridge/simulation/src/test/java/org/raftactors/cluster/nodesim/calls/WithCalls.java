@@ -12,7 +12,7 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.testkit.actors.Randoms;
 
-/** Lets the accounts of a recording schedule make calls, and adds provider faults and traces. */
+/** Lets the accounts of a recording schedule make calls, and adds faults, rates and traces. */
 public final class WithCalls {
 
   /** The application has handlers, and makes calls, if the settings have this path. */
@@ -61,6 +61,7 @@ public final class WithCalls {
       }
     }
     return new Schedule(schedule.seed(), schedule.shape(), schedule.rounds(), List.copyOf(steps))
-        .with(Map.of(SETTING, true, SimulatedTracer.SETTING, true));
+        .with(Map.of(SETTING, true, SimulatedTracer.SETTING, true))
+        .with(Map.of(Provider.RATE, random.nextInt(3) == 0 ? random.nextInt(6, 30) : 0));
   }
 }

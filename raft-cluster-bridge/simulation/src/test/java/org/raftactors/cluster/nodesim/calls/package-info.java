@@ -1,13 +1,17 @@
 /**
- * Durable calls to a provider that fails, hangs, answers late and loses its answers.
+ * Durable calls to a provider that fails, hangs, answers late and loses its answers. It may also
+ * refuse one key or one node, and handlers may make outcomes of their interrupts.
  *
  * <p>In three quarters of the recording runs, accounts make calls, with and without deadlines, and
  * cancel some. Some outcomes are null, and some make a further call. The operators of all clusters
- * call {@code resumeCalls} at any time, and half of them only at the end of the run.
+ * call {@code resumeCalls} at any time, and half of them only at the end of the run. In half of
+ * these runs, a {@code CallOperator} pauses kinds and cancels calls. In a third, kinds have a rate.
  *
- * <p>{@code Provider} judges the places and timeouts of each node. {@code CallHistory} judges which
- * calls are attempted, and how each call ends. {@code CallLoad} demands that new calls end in a
- * calm, that {@code explain} names a backlog, and that the backlog drains after the faults.
+ * <p>{@code Handlers} judges the places and timeouts of each node, and {@code Starts} the rate and
+ * the pauses of each cluster. {@code CallHistory} judges which calls are attempted, and how each
+ * call ends, also after a stop or a cancellation. {@code CallLoad} demands that new calls end in a
+ * calm, that {@code explain} names a backlog, and that the backlog drains after the faults. At the
+ * end of half of the runs, {@code BadCustomers} demands that bad keys hold up no healthy key.
  *
  * <p>Most recording schedules also have callers that wait with {@code readWhen} ({@code Waits}).
  *

@@ -54,16 +54,19 @@ public final class CallLoad {
   /** No clock jumps so far. */
   private static final long NEVER_MILLIS = Duration.ofDays(10_000).toMillis();
 
+  private final Site site;
   private final Calls calls;
   private final Payments payments;
   private final Provider provider;
   private final CallHistory history;
   private final RandomGenerator random;
+  private final Optional<CallOperator> operator;
   private final boolean resumesInStorms;
   private final boolean endsWithAnOutage;
   private final boolean endsWithBadCustomers;
 
   CallLoad(Site site, Calls calls, Payments payments) {
+    this.site = site;
     this.calls = calls;
     this.payments = payments;
     this.provider = site.part(Provider.class);
@@ -74,6 +77,11 @@ public final class CallLoad {
         (boolean) site.shape().settings().getOrDefault(OUTAGE, random.nextInt(4) == 0);
     this.endsWithBadCustomers =
         (boolean) site.shape().settings().getOrDefault(BadCustomers.SETTING, random.nextBoolean());
+    // All clusters of a run draw alike, because one may inherit the pauses of another.
+    boolean isDrawn = calls.world.random("operators of calls").nextBoolean();
+    boolean operates =
+        (boolean) site.shape().settings().getOrDefault(CallOperator.SETTING, isDrawn);
+    this.operator = operates ? Optional.of(new CallOperator(calls)) : Optional.empty();
   }
 
   /** Draws a call or a cancellation for a third of the requests. */
@@ -112,7 +120,8 @@ public final class CallLoad {
   }
 
   /** This operator also resumes calls again, and in clusters that hold none. */
-  void resumeSometimes() {
+  void operateSometimes() {
+    operator.ifPresent(CallOperator::actSometimes);
     if (resumesInStorms && random.nextInt(60) == 0) {
       calls.watch(resume());
     }
@@ -136,7 +145,8 @@ public final class CallLoad {
     Predicate<Call> isFree =
         call -> call.isOwed() && !payments.money().pair(account, account).mayStall();
     NodeProcess at = calls.anyNode();
-    if (at == null || history.mayBeHeld()) {
+    boolean mayBePaused = operator.filter(it -> it.mayHavePaused(order.other())).isPresent();
+    if (at == null || history.mayBeHeld() || mayBePaused) {
       return;
     }
     CompletableFuture<Boolean> sent = payments.send(at, order);
@@ -150,6 +160,7 @@ public final class CallLoad {
 
   /** The cluster must have healed, and no pair be stalled. */
   void finish(Backups backups, boolean mayCall) {
+    operator.ifPresent(CallOperator::finish);
     if (history.isHeld()) {
       demand(
           "explain does not ask for resume-calls",
@@ -254,7 +265,8 @@ public final class CallLoad {
   }
 
   private Duration patience() {
-    return PATIENCE.plus(PER_CALL.multipliedBy(history.owed().size()));
+    Duration perCall = PER_CALL.plus(provider.spacing(site.machines().size()));
+    return PATIENCE.plus(perCall.multipliedBy(history.owed().size()));
   }
 
   /** The result is empty if the call has failed, and never comes if the process ends first. */

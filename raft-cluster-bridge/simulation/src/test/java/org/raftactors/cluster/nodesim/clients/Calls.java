@@ -69,7 +69,7 @@ final class Calls {
     return anyNode(random);
   }
 
-  private @Nullable NodeProcess anyNode(RandomGenerator by) {
+  @Nullable NodeProcess anyNode(RandomGenerator by) {
     List<Machine> serving = nodes.get();
     return serving.isEmpty() ? null : serving.get(by.nextInt(serving.size())).process();
   }

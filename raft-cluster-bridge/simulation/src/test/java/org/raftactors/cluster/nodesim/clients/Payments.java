@@ -130,7 +130,7 @@ public final class Payments {
     }
     retries.ifPresent(each -> each.sendSometimes(at));
     rows.ifPresent(ProjectedRows::resetSometimes);
-    callLoad.ifPresent(CallLoad::resumeSometimes);
+    callLoad.ifPresent(CallLoad::operateSometimes);
     Order order = orAReminderOrCall(anyOrder());
     if (batches && random.nextInt(8) == 0) {
       sendBatch(at, order.account());

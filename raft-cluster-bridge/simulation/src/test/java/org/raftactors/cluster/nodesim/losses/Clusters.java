@@ -50,7 +50,7 @@ public final class Clusters {
     this.site = site;
     site.addPart(Clusters.class, this);
     if (WithCalls.isIn(site.shape().settings())) {
-      site.addPart(Provider.class, new Provider(site.world()));
+      site.addPart(Provider.class, new Provider(site.world(), site.shape().settings()));
     }
     goOnWith(add(null));
   }

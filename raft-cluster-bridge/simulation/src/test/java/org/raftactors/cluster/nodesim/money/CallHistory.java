@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.calls.Starts;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.state.Calls;
@@ -16,9 +17,10 @@ import org.raftactors.state.Calls;
  * Judges the calls of one cluster by the bookings of its accounts, and by what the provider has
  * seen. Only a committed call is attempted, always with the same id, and never after its deadline.
  * Its account gets either one outcome that the provider has given, or the command of the deadline.
- * It gets neither only after a null outcome or a cancellation. A restored or recovered cluster
- * attempts nothing until its own operator resumes the calls. No outcome arrives that a handler has
- * returned after the interrupts of a stop.
+ * It gets neither only after a null outcome or a cancellation. If an operator cancels a call with a
+ * deadline, the account gets that command early, or an outcome that was given before. A restored or
+ * recovered cluster attempts nothing until its own operator resumes the calls. No outcome arrives
+ * that a handler has returned after the interrupts of a stop.
  */
 public final class CallHistory {
 
@@ -35,6 +37,9 @@ public final class CallHistory {
 
   /** Counts the outcomes that handlers have returned after the interrupts of a stop. */
   public static final String ANSWERED_IN_A_STOP = "calls: answer after the interrupt of a stop";
+
+  /** Counts the commands of deadlines that an operator's cancellation has brought early. */
+  public static final String CANCELLED = "calls: deadline arrived for a cancellation";
 
   private static final long NO_DEADLINE = Long.MAX_VALUE;
 
@@ -56,6 +61,9 @@ public final class CallHistory {
     private boolean isInherited;
     private boolean hasTakenEffect;
     private boolean hasNullOutcome;
+
+    /** Whether the cluster has confirmed an operator's cancellation. */
+    private boolean isEndedByOperator;
 
     /** Whether the first state had no row for this call any more. */
     private boolean wasGone;
@@ -109,8 +117,13 @@ public final class CallHistory {
   /** The calls by their own ids, shared by all clusters that descend from one cluster. */
   private Map<String, Call> byId = new HashMap<>();
 
-  /** The ids that the provider has answered with null, shared likewise. */
+  /** The ids that were answered with null or cancelled silently, shared likewise. */
   private Set<String> answeredWithNull = new HashSet<>();
+
+  /** The ids with deadlines that an operator has asked to cancel, shared likewise. */
+  private Set<String> mayEndEarly = new HashSet<>();
+
+  private final Map<String, Starts> starts = new HashMap<>();
 
   /** The ids of the calls whose outcomes each process has applied, by the name of the process. */
   private final Map<String, Set<String>> storedOutcomes = new HashMap<>();
@@ -130,6 +143,7 @@ public final class CallHistory {
     mayBeHeld = true;
     byId = parent.byId;
     answeredWithNull = parent.answeredWithNull;
+    mayEndEarly = parent.mayEndEarly;
     books.bookings.values().forEach(all -> all.forEach(each -> follow(each, true)));
     for (Call call : calls.values()) {
       String account = call.order.account();
@@ -214,7 +228,9 @@ public final class CallHistory {
     if (call.hasTakenEffect) {
       world.count("calls: deadline arrived although the call had its effect");
     }
-    if (booking.millis() < call.deadline) {
+    if (mayEndEarly.contains(call.id)) {
+      world.count(booking.millis() < call.deadline ? CANCELLED : "calls: cancelled too late");
+    } else if (booking.millis() < call.deadline) {
       fail(booking + " has arrived before " + call.deadline);
     } else if (call.cancellation != null && call.cancellation.millis() < call.deadline) {
       fail(booking + " has arrived after " + call.cancellation);
@@ -262,12 +278,13 @@ public final class CallHistory {
       return Optional.empty();
     } else if (order.id().endsWith(Order.SILENT)) {
       world.count("calls: null outcome");
-      answeredWithNull.add(call.id);
-      call.hasNullOutcome = true;
+      if (!call.isEndedByOperator) {
+        mayEndWithoutCommand(call);
+      }
       return Optional.empty();
     }
     Order outcome = order.outcome(call.answers.size());
-    if (call.cancellation == null) {
+    if (call.cancellation == null && !call.isEndedByOperator) {
       call.answers.add(outcome);
     } else {
       world.count("calls: answer after a cancellation");
@@ -282,6 +299,33 @@ public final class CallHistory {
   public Optional<Order> answerInAStop(Order order) {
     world.count(ANSWERED_IN_A_STOP);
     return Optional.of(order.outcome(IN_A_STOP)).filter(any -> !order.id().endsWith(Order.SILENT));
+  }
+
+  private void mayEndWithoutCommand(Call call) {
+    answeredWithNull.add(call.id);
+    call.hasNullOutcome = true;
+  }
+
+  /** Notes that an operator is about to cancel a call. With a deadline, it stays owed. */
+  public void operatorCancels(Call call, boolean silently) {
+    if (call.deadline != NO_DEADLINE) {
+      mayEndEarly.add(call.id);
+    } else if (silently) {
+      mayEndWithoutCommand(call);
+    }
+  }
+
+  /** Notes that the cluster has confirmed that request, so that no later answer may arrive. */
+  public void confirmCancellation(Call call, boolean silently) {
+    call.isEndedByOperator = true;
+    if (call.deadline == NO_DEADLINE && !silently) {
+      fail(call + " was cancelled without a command, which the operator has not permitted");
+    }
+  }
+
+  /** Returns the judge of a kind's rate and pauses. */
+  public Starts starts(String kind) {
+    return starts.computeIfAbsent(kind, any -> new Starts(world, kind));
   }
 
   /** Notes that an operator is about to ask a node of this cluster to resume its calls. */
