@@ -14,6 +14,12 @@ public final class InflightWindow {
   /** The time for which the bytes in flight may hold up other messages. */
   private static final double QUEUE_NANOS = 500_000_000;
 
+  /**
+   * A measured round trip includes the queue of the other windows on the link. Without this bound,
+   * they would lengthen that queue in turns.
+   */
+  private static final double LONGEST_ROUND_TRIP = 1_000_000_000;
+
   /** The bytes in flight count those of this flight, and of all before it when it was sent. */
   private record Flight(long last, long bytes, long inFlight, long sentAt) {}
 
@@ -22,7 +28,7 @@ public final class InflightWindow {
   private long suitableBytes = LEAST_BYTES;
 
   /** The time of a flight that did not queue, so that a long way or a slow disk costs no speed. */
-  private double roundTrip = Double.MAX_VALUE;
+  private double roundTrip = LONGEST_ROUND_TRIP;
 
   int size() {
     return flights.size();
@@ -49,7 +55,7 @@ public final class InflightWindow {
       Flight flight = flights.removeFirst();
       bytes -= flight.bytes();
       double took = (double) Math.max(1, now - flight.sentAt());
-      roundTrip = flight.inFlight() <= LEAST_BYTES ? took : Math.min(roundTrip, took);
+      roundTrip = Math.min(took, flight.inFlight() <= LEAST_BYTES ? LONGEST_ROUND_TRIP : roundTrip);
       double room = (roundTrip + QUEUE_NANOS) / took;
       // A flight that was in time may have been small only because there was no more to send.
       long least = room >= 1 ? suitableBytes : LEAST_BYTES;
@@ -62,6 +68,6 @@ public final class InflightWindow {
     flights.clear();
     bytes = 0;
     suitableBytes = LEAST_BYTES;
-    roundTrip = Double.MAX_VALUE;
+    roundTrip = LONGEST_ROUND_TRIP;
   }
 }
