@@ -99,7 +99,7 @@ record LocalReplicas(
     if (notRunning.isPresent()) {
       return CompletableFuture.completedStage(notRunning.get());
     }
-    boolean ignores = mayIgnoreLeaderless && Health.hearsMostNodes(state);
+    boolean ignores = mayIgnoreLeaderless && !Health.isCutOff(state);
     return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
         .thenApply(all -> ApplicationHealth.counted(all, state.map(), Monitor.get(system)))
         .thenCompose(counted -> sharedFailures.without(counted, ignores))

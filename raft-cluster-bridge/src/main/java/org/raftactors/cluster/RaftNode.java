@@ -602,8 +602,8 @@ public final class RaftNode implements Extension {
   /**
    * Tells whether a load balancer should send requests to this node. Unlike in {@link #health}, a
    * partition that has no leader on any node does not count, so that callers still reach the other
-   * partitions. It does count while this node hears no majority of the nodes that hold voters, or a
-   * server of {@link #serve} is not open yet.
+   * partitions. It does count while this node hears no majority of the nodes that hold voters,
+   * misses such a node that others hear, or has a server of {@link #serve} that is not open yet.
    *
    * @return never fails
    */

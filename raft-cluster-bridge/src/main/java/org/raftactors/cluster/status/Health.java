@@ -147,10 +147,19 @@ public final class Health {
         .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
   }
 
-  /** Tells whether the node hears a majority of the nodes with voters, and so is not cut off. */
-  public static boolean hearsMostNodes(NodeState state) {
+  /**
+   * Tells whether the node may be cut off from a leader. That is so if it hears no majority of the
+   * nodes with voters, or misses one that another node hears.
+   */
+  public static boolean isCutOff(NodeState state) {
+    Presence presence = state.presence();
     List<NodeId> holders = state.holders();
-    return 2 * holders.stream().filter(state.presence()::isPresent).count() > holders.size();
+    List<String> absent =
+        holders.stream().filter(node -> !presence.isPresent(node)).map(NodeId::value).toList();
+    return 2 * absent.size() >= holders.size()
+        || presence.connections().all().values().stream()
+            .flatMap(List::stream)
+            .anyMatch(absent::contains);
   }
 
   private static boolean lacksMajority(MappedPartition partition, List<NodeId> absent) {

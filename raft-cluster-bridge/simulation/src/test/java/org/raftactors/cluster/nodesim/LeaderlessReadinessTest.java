@@ -78,6 +78,18 @@ class LeaderlessReadinessTest {
     assertThat(wasOut).isTrue();
   }
 
+  /** A ready pod would let Kubernetes evict one of the two voters that still serve. */
+  @Test
+  void node_isOutOfService_ifItIsCutOffFromTheOtherVotersOnly() {
+    Machine one = holders.get(0);
+    Set<String> voters = Set.of(holders.get(1).name(), holders.get(2).name());
+    cluster.site.network().add(Network.Fault.cut(Set.of(one.name()), voters));
+    cluster.site.network().add(Network.Fault.cut(voters, Set.of(one.name())));
+    cluster.pass(20);
+
+    assertThat(problems(one)).isNotEmpty();
+  }
+
   @Test
   void node_isOutOfService_whileAReplicaStarts() {
     Machine one = holders.get(0);
