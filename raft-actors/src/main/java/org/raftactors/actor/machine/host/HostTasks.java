@@ -30,7 +30,7 @@ final class HostTasks {
     this.actor = actor;
     this.tracing = Tracing.get(actor.getSystem());
     this.label = label;
-    this.handler = handler;
+    this.handler = message -> tracing.ofNoRequest().run(() -> handler.accept(message));
   }
 
   /**
@@ -50,7 +50,7 @@ final class HostTasks {
     return Behaviors.receive(HostMessage.class)
         .onAnyMessage(
             message -> {
-              tracing.ofNoRequest().run(() -> receive(message));
+              receive(message);
               return Behaviors.same();
             })
         .onSignal(
@@ -64,7 +64,7 @@ final class HostTasks {
 
   private void receive(HostMessage message) {
     if (message instanceof HostMessage.Continue ended) {
-      ended.next().run();
+      tracing.ofNoRequest().run(ended.next());
     } else if (paused) {
       waiting.add(message);
     } else {
