@@ -37,8 +37,9 @@ public final class SteadyClock {
   /** The monotonic milliseconds at which the present leap was first seen. */
   private long leaptAt = NO_LEAP;
 
-  /** The least lead since then. Only so much of the leap has lasted all the time. */
+  // The range of the leads since then. A leap has lasted only up to its nearer end.
   private long leastLead;
+  private long greatestLead;
 
   SteadyClock(LongSupplier nanos, LongSupplier wallMillis) {
     this.nanos = nanos;
@@ -64,6 +65,7 @@ public final class SteadyClock {
     } else if (leaptAt == NO_LEAP) {
       leaptAt = now;
       leastLead = lead;
+      greatestLead = lead;
       if (lead > believedLead) {
         logger.warn(
             "The wall clock has leapt forward by {} ms, or the machine was suspended. The log time"
@@ -73,8 +75,9 @@ public final class SteadyClock {
       }
     } else {
       leastLead = Math.min(leastLead, lead);
+      greatestLead = Math.max(greatestLead, lead);
       if (now - leaptAt >= LASTING.toMillis()) {
-        believedLead = leastLead;
+        believedLead = Math.max(leastLead, Math.min(believedLead, greatestLead));
         leaptAt = NO_LEAP;
       }
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SteadyClockTest {
 
@@ -67,6 +69,18 @@ class SteadyClockTest {
     leapAfter(70);
     wrong = 0;
     assertThat(leapAfter(60)).isEqualTo(-HOUR);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-2_000, 2_000})
+  void shortLeapBackward_doesNotReturn_whenItIsUndoneInexactly(long rest) {
+    wrong = -HOUR;
+    leapAfter(10);
+    wrong = rest;
+    for (int second = 0; second < 140; second++) {
+      assertThat(leapAfter(1)).isBetween(-2_000L, 2_000L);
+    }
+    assertThat(leapAfter(0)).isEqualTo(rest);
   }
 
   @Test
