@@ -43,7 +43,6 @@ final class TimerFiring {
   private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long timerFor = NEVER;
-  private long wokenFor = NEVER;
   private boolean asking;
 
   /** Index of the last entry that was proposed here. */
@@ -83,13 +82,11 @@ final class TimerFiring {
   }
 
   /**
-   * A sleeping leader hears no clocks, so its log misses a leap that has lasted. It wakes only once
-   * for each timer, because its own clock may be the only one that is ahead.
+   * A sleeping leader hears no clocks, so its log misses a leap that has lasted. It looks again
+   * after each wait, because the other clocks may leap later than its own.
    */
   private void wakeIfOverdue(long dueMillis, long now) {
-    if (dueMillis != wokenFor
-        && dueMillis <= incarnation.blueprint().environment().clock().steadyMillis()) {
-      wokenFor = dueMillis;
+    if (dueMillis <= incarnation.blueprint().environment().clock().steadyMillis()) {
       core.wake(WakeCause.REQUEST, now);
     }
   }

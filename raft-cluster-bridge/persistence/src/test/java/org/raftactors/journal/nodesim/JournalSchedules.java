@@ -133,7 +133,7 @@ final class JournalSchedules {
   }
 
   /** The settings of a shape are those of the mode client. A machine replaces that mode. */
-  private static Shape withJournal(Shape shape, RandomGenerator random) {
+  static Shape withJournal(Shape shape, RandomGenerator random) {
     Map<String, Object> settings = new TreeMap<>(shape.settings());
     settings.remove(SecondLedger.SETTING);
     ConfigFactory.parseResources("raft-persistence-plugins.conf")

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
@@ -136,6 +139,63 @@ class ClockLeapsTest {
       assertThat(newest)
           .isAfter(Instant.ofEpochMilli(node.cluster.node(1).clock().millis()).minusSeconds(190));
       assertThat(node.countOf("alice")).as("renewals").isOne();
+    }
+  }
+
+  @Test
+  void lastingLeap_isFollowed_whenTheSleepingLeadersClockLeapsFirst() {
+    try (RecordingNode node = start(3)) {
+      List<String> verbs = new ArrayList<>();
+      node.code = (context, key, verb, state) -> verbs.add(verb);
+      var look = (ProposalResult.Committed<String>) node.propose("alice", "look");
+      String leader = node.cluster.leaders().get((int) look.token().partition().value() - 1);
+      List<Machine> machines = node.cluster.site.machines();
+      machines.stream().filter(it -> it.name().equals(leader)).forEach(it -> it.clock().jump(LEAP));
+      node.cluster.pass(140);
+      assertThat(verbs).containsExactly("look");
+
+      machines.stream()
+          .filter(it -> !it.name().equals(leader))
+          .forEach(it -> it.clock().jump(LEAP));
+      node.cluster.pass(190);
+
+      assertThat(verbs).containsExactly("look", "add");
+    }
+  }
+
+  @Test
+  void requestId_outlivesAShortLeapAndALastingOne() {
+    try (RecordingNode node = start(3)) {
+      node.propose("bob", "add").resultOrThrow();
+      leap(node, Duration.ofDays(30));
+      writeFor(node, 20);
+      leap(node, Duration.ofDays(-30));
+      writeFor(node, 5);
+      leap(node, Duration.ofDays(30));
+      writeFor(node, 75);
+      assertThat(node.cluster.site.logs().newestTimestamp())
+          .isAfter(Instant.ofEpochMilli(node.cluster.node(1).clock().millis()).minusSeconds(60));
+
+      node.propose("bob", "add").resultOrThrow();
+
+      assertThat(node.countOf("bob")).isOne();
+    }
+  }
+
+  @Test
+  void calls_goOnSoonAndMissNoDeadline_whenAShortLeapIsUndone() {
+    try (CallingCluster calling = new CallingCluster(3)) {
+      List<String> keys = CallingCluster.keys("invoice", 20);
+      calling.send("charge", keys.subList(0, 10));
+      calling.nodes.site.machines().forEach(each -> each.clock().jump(LEAP));
+      calling.send("charge", keys.subList(10, 20));
+      calling.nodes.pass(55);
+
+      calling.provider = (node, key) -> CallingCluster.pay(key);
+      calling.nodes.site.machines().forEach(each -> each.clock().jump(LEAP.negated()));
+      calling.nodes.pass(15);
+
+      assertThat(keys).map(calling::heard).containsOnly("paid");
     }
   }
 }
