@@ -33,7 +33,7 @@ public final class Tracing implements Extension {
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Tracing.class));
   private static final Span UNTRACED = new Span(null, null);
-  private static final ExtensionId<Tracing> ID =
+  public static final ExtensionId<Tracing> ID =
       new ExtensionId<>() {
         @Override
         public Tracing createExtension(ActorSystem<?> system) {

@@ -36,7 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.ExtensionSetup;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -61,6 +64,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.tracing.Tracing;
 
 /** Reads the spans of requests from the exporter of OpenTelemetry's SDK. */
 class TracingTest {
@@ -414,8 +418,10 @@ class TracingTest {
             directory.toString(),
             "raft-actors.node.client.deadline",
             "60s");
-    return ActorSystem.create(
-        Behaviors.empty(), "shop", ConfigFactory.load(ConfigFactory.parseMap(settings)));
+    var setup = BootstrapSetup.create(ConfigFactory.load(ConfigFactory.parseMap(settings)));
+    // With a clock that stands still, no tracer seems so slow that its spans are left out.
+    var unpaced = new ExtensionSetup<Tracing>(Tracing.ID, system -> new Tracing(() -> 0)) {};
+    return ActorSystem.create(Behaviors.empty(), "shop", ActorSystemSetup.create(setup, unpaced));
   }
 
   private RaftGroup<Command, String, Long> spawn(
