@@ -257,15 +257,13 @@ final class CallSchedule {
   }
 
   private @Nullable Job next() {
-    if (!places.hasFree()) {
-      return null;
-    }
-    Job first = fresh.peek();
-    if (!places.admitsRetry() || (first != null && freshInARow < STARTS_FOR_A_RETRY - 1)) {
+    Job first = fresh.peek(places.freeForFirsts());
+    if (first != null && freshInARow < STARTS_FOR_A_RETRY - 1) {
       return first;
     }
-    Job retry = (lastRetryWasOld ? repeated : old).peek();
-    retry = retry == null ? (lastRetryWasOld ? old : repeated).peek() : retry;
+    int free = places.freeForRetries();
+    Job retry = (lastRetryWasOld ? repeated : old).peek(free);
+    retry = retry == null ? (lastRetryWasOld ? old : repeated).peek(free) : retry;
     return retry == null ? first : retry;
   }
 

@@ -135,16 +135,16 @@ final class Line {
     }
   }
 
-  /** Finds the next job that may start. The keys that it passes have their share of places. */
-  @Nullable Job peek() {
-    for (Iterator<CallQueue> each = turns.iterator(); each.hasNext(); ) {
+  /** Finds the next job whose key holds fewer places than are free for this line. */
+  @Nullable Job peek(int free) {
+    for (Iterator<CallQueue> each = turns.iterator(); free > 0 && each.hasNext(); ) {
       CallQueue queue = each.next();
       if (!queue.mayStart()) {
         each.remove();
         continue;
       }
       for (OfKey key : Objects.requireNonNull(queues.get(queue)).turns) {
-        if (places.admits(key.ready.element().call.key())) {
+        if (places.heldBy(key.ready.element().call.key()) < free) {
           return key.ready.element();
         }
       }

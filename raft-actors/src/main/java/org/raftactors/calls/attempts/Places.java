@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The places of one kind of call on a node. A key gets one only while it holds fewer than are free,
- * and retries leave a quarter to the first attempts of healthy keys.
+ * The places of one kind of call on a node. Retries leave a quarter to the first attempts of
+ * healthy keys. A key gets a place only while it holds fewer than are free for its attempt.
  *
  * <p>A failed attempt keeps its place for another second, which bounds the attempts that a dead
  * provider gets. Each success frees one such place early, so that occasional failures do not slow a
@@ -49,16 +49,12 @@ final class Places {
     return byKey.getOrDefault(key, 0);
   }
 
-  boolean hasFree() {
-    return taken < size;
+  int freeForFirsts() {
+    return size - taken;
   }
 
-  boolean admits(String key) {
-    return heldBy(key) < size - taken;
-  }
-
-  boolean admitsRetry() {
-    return takenByRetries < Math.max(1, 3 * size / 4);
+  int freeForRetries() {
+    return Math.min(size - taken, Math.max(1, 3 * size / 4) - takenByRetries);
   }
 
   /** A large request may take more places than are free, so that small ones cannot pass it. */

@@ -34,7 +34,7 @@ class KeyTurnsTest {
       time.pass(Duration.ofMillis(5));
       assertThat(partition.outcomes).hasSize(i);
     }
-    assertThat(node.status().running()).isEqualTo(hangs ? 8 : 0);
+    assertThat(node.status().running()).isEqualTo(hangs ? 6 : 0);
   }
 
   @Test
@@ -59,7 +59,7 @@ class KeyTurnsTest {
   void waitingCallsOfAKey_becomeRetries_whenItFails() {
     node.provider = key -> key.startsWith("bad") ? hang(key) : completedFuture(key);
     partition.lead();
-    IntStream.range(0, 8).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 20));
+    IntStream.range(0, 16).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 20));
     time.pass(35);
 
     assertThat(node.status().running()).isEqualTo(12);
@@ -94,6 +94,22 @@ class KeyTurnsTest {
     assertThat(partition.requestsRead).isLessThan(400);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void retriesOfHealthyKeys_goOn_besideSeveralKeysThatHang(int hanging) {
+    node.provider = key -> key.startsWith("bad") ? hang(key) : refuse(key);
+    partition.lead();
+    IntStream.range(0, hanging).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 200));
+    time.pass(100);
+    partition.calls(CHARGE, "good", 8);
+    time.pass(5);
+
+    node.provider = key -> key.startsWith("bad") ? hang(key) : time.answerIn(100, key);
+    time.pass(10);
+
+    assertThat(partition.outcomes).hasSize(8);
+  }
+
   @Test
   void backlogOfOneKey_costsARetryFewRowsAndDrainsThroughItsShare() {
     node.provider = Charges::refuse;
@@ -104,12 +120,12 @@ class KeyTurnsTest {
     node.tries.clear();
     partition.rowsRead = 0;
     time.pass(300);
-    assertThat(node.tries).hasSizeBetween(8 * 299, 8 * 301);
+    assertThat(node.tries).hasSizeBetween(6 * 299, 6 * 301);
     assertThat(node.tries.stream().map(Try::id).distinct().count()).isEqualTo(node.tries.size());
     assertThat(partition.rowsRead / node.tries.size()).isLessThan(5);
 
     node.provider = key -> time.answerIn(10, key);
-    time.pass(10_000 / (8 * 100) + 6);
+    time.pass(10_000 / (6 * 100) + 6);
     assertThat(partition.pending()).isZero();
   }
 
