@@ -35,8 +35,9 @@ final class CallLog {
           "this build has no handler for them. Deploy a build whose Calls has this kind, or run"
               + " `cancel-calls`";
       case HELD ->
-          "the cluster comes from a restore or a recovery, or this node does not know yet that it"
-              + " does not. Check them with `calls`, and then run `resume-calls`";
+          "this node has not caught up with the system partition since its start, or the cluster"
+              + " comes from a restore or a recovery. Run `explain` to learn which. In the second"
+              + " case, check them with `calls`, and then run `resume-calls`";
       case PAUSED -> "an operator has paused this kind. Run `unpause-calls KIND`";
       case SWITCHED_OFF ->
           "the settings switch calls off. Restart with raft-actors.background-work.enabled and"
