@@ -315,7 +315,7 @@ final class CallSchedule {
   void succeeded(Job job, Letter outcome) {
     long now = environment.nanos();
     places.leave(job, false, now);
-    failures.succeeded(job.call);
+    failures.succeeded(job.call, now);
     job.queue.outcomeSent();
     bytesOnTheWay += job.bytes() + outcome.weight();
     if (job.isOld) {

@@ -2,7 +2,9 @@ package org.raftactors.calls.attempts;
 
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.raftactors.calls.PendingCall;
 
@@ -17,8 +19,8 @@ final class Failures {
   private static final long LEAST_NANOS = Duration.ofSeconds(20).toNanos();
   private static final long MEMORY_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** The positions of the marked keys, which may be long. The latest failure comes last. */
-  private final Set<Long> marks = new LinkedHashSet<>();
+  /** The time of each mark, by the position of its key. The latest failure comes last. */
+  private final Map<Long, Long> marks = new LinkedHashMap<>();
 
   /** The first keys that have failed since the last success. */
   private final Set<Long> inARow = new HashSet<>();
@@ -26,30 +28,33 @@ final class Failures {
   private long firstAt;
   private long lastAt;
 
+  /** A key that has kept failing while another one succeeded says nothing about the node. */
+  private long marksCountFrom = Long.MIN_VALUE;
+
   void failed(PendingCall call, long now) {
     Long key = call.position();
-    marks.remove(key);
-    marks.add(key);
+    long since = Objects.requireNonNullElse(marks.remove(key), now);
+    marks.put(key, since);
     if (marks.size() > MOST_MARKS) {
-      marks.remove(marks.iterator().next());
+      marks.remove(marks.keySet().iterator().next());
     }
     if (inARow.isEmpty() || now - lastAt >= MEMORY_NANOS) {
-      inARow.clear();
       firstAt = now;
     }
-    if (inARow.size() < LEAST_KEYS) {
+    if (inARow.size() < LEAST_KEYS && since >= marksCountFrom) {
       inARow.add(key);
     }
     lastAt = now;
   }
 
-  void succeeded(PendingCall call) {
+  void succeeded(PendingCall call, long now) {
+    marksCountFrom = now - LEAST_NANOS;
     marks.remove(call.position());
     inARow.clear();
   }
 
   boolean marks(PendingCall call) {
-    return marks.contains(call.position());
+    return marks.containsKey(call.position());
   }
 
   /** Gives {@link KindStatus#onlyFails}. */

@@ -11,7 +11,8 @@ import java.util.List;
  * @param isPaused is true if the node's replicas start no attempt after this status, until the
  *     pause ends
  * @param onlyFails is true if the kind has only failed here for 20 seconds, for at least three
- *     keys. It stays true until a success, or for ten minutes after the last failure
+ *     keys. Keys that had failed for so long before the last success do not count. It stays true
+ *     until a success, or for ten minutes after the last failure
  * @param waiting has an item for each partition that is led from here and has such calls
  */
 public record KindStatus(

@@ -40,10 +40,23 @@ class KindStatusTest {
     assertThat(node.status().onlyFails()).isTrue();
 
     partition.call(CHARGE, "good");
+    partition.calls(CHARGE, "more", 2);
     time.pass(19);
     assertThat(node.status().onlyFails()).isFalse();
     time.pass(12);
     assertThat(node.status().onlyFails()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 30})
+  void signal_ignoresKeys_thatHadFailedForLongWhenAnotherSucceeded(int seconds) {
+    node.provider = key -> key.equals("good") ? completedFuture(key) : refuse(key);
+    partition.lead().calls(CHARGE, "k", 3);
+    time.pass(seconds);
+    partition.call(CHARGE, "good");
+    time.pass(200);
+
+    assertThat(node.status().onlyFails()).isEqualTo(seconds < 20);
   }
 
   @Test
@@ -56,6 +69,12 @@ class KindStatusTest {
     assertThat(node.status().onlyFails()).isTrue();
     time.pass(11);
     assertThat(node.status().onlyFails()).isFalse();
+
+    partition.lead();
+    time.pass(19);
+    assertThat(node.status().onlyFails()).isFalse();
+    time.pass(60);
+    assertThat(node.status().onlyFails()).isTrue();
   }
 
   @ParameterizedTest
