@@ -48,7 +48,7 @@ public final class BillingService {
             config.getDuration("billing.deadline"), config.getDuration("billing.retry-after"));
     require(cents > 0, config, "billing.cents-per-seat", "above 0");
     require(invoices.deadline().toMillis() > 0, config, "billing.deadline", "above 0");
-    require(invoices.retryAfter().toMillis() > 0, config, "billing.retry-after", "above 0");
+    require(!invoices.retryAfter().isNegative(), config, "billing.retry-after", "at least 0");
     return new Billing(cents, invoices);
   }
 

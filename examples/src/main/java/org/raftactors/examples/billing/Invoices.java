@@ -85,8 +85,14 @@ public record Invoices(Duration deadline, Duration retryAfter) {
     }
   }
 
-  /** Returns the date of the present try. It is unknown if release 0.7.0 deleted the customer. */
+  /**
+   * Returns the date of the present try. It is unknown if release 0.7.0 deleted the customer, and a
+   * retry without a pause has none. Only the handler's look-up protects those tries in a restore.
+   */
   private Optional<Instant> plannedDate(Rows rows, String name, Invoice invoice) {
+    if (invoice.failures() > 0 && retryAfter.isZero()) {
+      return Optional.empty();
+    }
     int slash = name.lastIndexOf('/');
     String id = name.substring(0, slash);
     return rows.get("subscription/" + id, Subscription.class)
