@@ -169,19 +169,22 @@ record CallRules(Survey survey, Findings findings) {
               "The calls wait for their leader's share of the kind's rate",
               "If their number keeps growing, raise Calls.rate as far as the called system"
                   + " allows.");
-      case HELD ->
-          awaitsResume()
-              ? new Advice(HELD, howToResume())
-              : new Advice(
-                  "Since its start, the leader has not caught up with the system partition, which"
-                      + " says whether calls are paused",
-                  "See to the findings about p0.");
+      case HELD -> adviceForHeldCalls();
       case SWITCHED_OFF ->
           new Advice(
               "The leader's settings switch its calls off",
               "Restart the nodes with raft-actors.background-work.enabled and"
                   + " raft-actors.background-work.calls set to on.");
     };
+  }
+
+  private Advice adviceForHeldCalls() {
+    return awaitsResume()
+        ? new Advice(HELD, howToResume())
+        : new Advice(
+            "Since its start, the leader has not caught up with the system partition, which says"
+                + " whether calls are paused",
+            "See to the findings about p0.");
   }
 
   private static String howToRepair(String exception) {
