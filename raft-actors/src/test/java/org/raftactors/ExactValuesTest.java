@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonMerge;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -21,6 +22,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Comparator;
 import java.util.GregorianCalendar;
@@ -289,6 +291,34 @@ class ExactValuesTest {
       assertThat(read(codec, codec.encode(read(codec, row))).colour).contains("red");
     }
     assertThat(stored(new Envelope()).card.memo).isEmpty();
+  }
+
+  static final class Box<T> {
+    public @Nullable T content = null;
+  }
+
+  static final class Parcel {
+    private @Nullable Optional<String> value;
+    public Box<Optional<String>> box = new Box<>();
+    @JsonMerge public Card merged = new Card();
+
+    public @Nullable Optional<String> getMemo() {
+      return value;
+    }
+
+    public void setMemo(Optional<String> memo) {
+      value = memo;
+    }
+  }
+
+  @Test
+  void missingOptional_isEmpty_behindOtherNamesTypeParametersAndMerges() {
+    byte[] row = Codec.of(Map.class).encode(Map.of("box", Map.of(), "merged", Map.of()));
+
+    Parcel read = read(Codec.of(Parcel.class), row);
+
+    assertThat(Arrays.asList(read.getMemo(), read.box.content, read.merged.memo))
+        .containsOnly(Optional.empty());
   }
 
   static final class WithGetters {

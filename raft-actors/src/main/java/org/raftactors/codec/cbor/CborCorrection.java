@@ -44,4 +44,11 @@ final class CborCorrection extends DelegatingDeserializer {
     Object read = _delegatee.deserialize(in, context);
     return read == null ? null : rule.correct(read, in);
   }
+
+  @Override
+  public @Nullable Object deserialize(JsonParser in, DeserializationContext context, Object merged)
+      throws IOException {
+    Object read = super.deserialize(in, context, merged);
+    return read == null ? null : rule.correct(read, in);
+  }
 }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
-import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import java.lang.reflect.AccessibleObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.raftactors.CborCodec;
 import org.raftactors.codec.Replaying;
 import org.raftactors.codec.cbor.CborFields.Field;
@@ -50,36 +53,65 @@ final class CborOptionals extends BeanDeserializerModifier {
         }
       };
 
-  private final transient Set<Field> warned = ConcurrentHashMap.newKeySet();
+  private final transient Set<AnnotatedMember> warned = ConcurrentHashMap.newKeySet();
 
   @Override
   public JsonDeserializer<?> modifyDeserializer(
       DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
     // The description is that of a builder if there is one.
-    boolean isNeeded =
-        CborProperties.unwrapped(reader) instanceof BuilderBasedDeserializer
-            || (!ClassUtil.isNonStaticInnerClass(bean.getBeanClass())
-                && !FIELDS.get(bean.getBeanClass()).isEmpty());
-    return isNeeded ? new CborCorrection(reader, (read, in) -> filled(read)) : reader;
+    if (CborProperties.unwrapped(reader) instanceof BuilderBasedDeserializer) {
+      return new CborCorrection(reader, (read, in) -> filled(read, List.of()));
+    } else if (bean.isNonStaticInnerClass() || bean.getBeanClass().isRecord()) {
+      return reader;
+    }
+    var others = bean.findProperties().stream().filter(CborOptionals::isOtherOption).toList();
+    return others.isEmpty() && FIELDS.get(bean.getBeanClass()).isEmpty()
+        ? reader
+        : new CborCorrection(reader, (read, in) -> filled(read, others));
   }
 
-  private Object filled(Object read) {
+  /** Finds an option whose field has another name, or a type parameter as its type. */
+  private static boolean isOtherOption(BeanPropertyDefinition property) {
+    return (!property.hasField() || !EMPTY.containsKey(property.getField().getRawType()))
+        && EMPTY.containsKey(property.getRawPrimaryType())
+        && Stream.of(property.getAccessor(), property.getNonConstructorMutator())
+            .allMatch(it -> it != null && ((AccessibleObject) it.getMember()).trySetAccessible());
+  }
+
+  private Object filled(Object read, List<BeanPropertyDefinition> others) {
     for (Field field : FIELDS.get(read.getClass())) {
-      if (!showsNull(field, read)) {
-        continue;
+      if (showsNull(field, read)) {
+        fill(read, field.member(), field.member().getRawType());
       }
-      if (!Replaying.isUnderWay()) {
-        Replaying.noteOtherValues();
-        field.member().setValue(read, EMPTY.get(field.member().getRawType()));
-      } else if (warned.add(field)) {
-        LOG.warn(
-            "A committed entry is applied with null for the empty field \"{}\" of {}. Give that"
-                + " field an empty initial value, or use StateStore.recording",
-            field.member().getName(),
-            read.getClass().getName());
+    }
+    for (BeanPropertyDefinition property : others) {
+      if (showsNull(property, read)) {
+        fill(read, property.getNonConstructorMutator(), property.getRawPrimaryType());
       }
     }
     return read;
+  }
+
+  private void fill(Object read, AnnotatedMember member, Class<?> type) {
+    if (!Replaying.isUnderWay()) {
+      Replaying.noteOtherValues();
+      member.setValue(read, EMPTY.get(type));
+    } else if (warned.add(member)) {
+      LOG.warn(
+          "A committed entry is applied with null for the empty field \"{}\" of {}. Give that"
+              + " field an empty initial value, or use StateStore.recording",
+          member.getName(),
+          read.getClass().getName());
+    }
+  }
+
+  /** A getter that fails computes its option from other fields, which a setter could change. */
+  private static boolean showsNull(BeanPropertyDefinition property, Object read) {
+    try {
+      return property.getAccessor().getValue(read) == null;
+    } catch (IllegalArgumentException ofGetter) {
+      return false;
+    }
   }
 
   /** A getter may replace null by a default or a computed value, and may also fail for it. */
