@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.raftactors.cluster.settings.NodeSettings;
 
 /**
  * Recognizes a test that loads application.conf and replaces only some plugins. Such a test must
@@ -70,7 +69,8 @@ final class TestPlugins {
     String store = config.getString("raft-actors.node.journal.store");
     String[] files = new File(config.getString(store + ".directory")).list();
     return (files == null || files.length == 0)
-        && !NodeSettings.bootstraps(config)
+        && !config.getString("raft-actors.node.bootstrap").equals("auto")
+        && !config.getBoolean("raft-actors.node.bootstrap")
         && !config.getBoolean("raft-actors.node.join");
   }
 }
