@@ -16,7 +16,7 @@ class SlowStateMachinesTest {
   @Test
   void majority_serves_whileStateMachinesBlockOrHang() {
     List<String> slow = new ArrayList<>();
-    for (int seed = 1; seed <= 40; seed++) {
+    for (int seed = 1; seed <= 50; seed++) {
       StateMachineSimulation.of(KeyValues.CODECS, KeyValues::new, KeyValues::load)
           .linearizable(new KeyValues.Model())
           .replicasAgree()
