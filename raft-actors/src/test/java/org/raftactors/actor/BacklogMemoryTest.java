@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.RejectReason;
@@ -32,14 +33,16 @@ class BacklogMemoryTest {
       partition.start(ONE);
       partition.commit("first");
       Gate gate = GatedLedger.of(partition, ONE).holdApplies();
-      var last = partition.propose(ONE, COMMAND);
-      for (int i = 0; i < 20; i++) {
-        last = partition.propose(ONE, COMMAND);
-      }
+      var proposals = Stream.generate(() -> partition.propose(ONE, COMMAND)).limit(21).toList();
       var unused = partition.describe(ONE); // The replica has now seen all proposals.
       gate.open();
 
-      assertThat(Await.done(last)).hasFieldOrPropertyWithValue("reason", RejectReason.OVERLOADED);
+      // The replica's own backlog changes meanwhile, so any single proposal may find room.
+      assertThat(proposals)
+          .map(each -> Await.done(each))
+          .anySatisfy(
+              each ->
+                  assertThat(each).hasFieldOrPropertyWithValue("reason", RejectReason.OVERLOADED));
     } finally {
       partition.stopAll();
     }
