@@ -96,7 +96,7 @@ class KeyTurnsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 5})
-  void retriesOfHealthyKeys_goOn_besideSeveralKeysThatHang(int hanging) {
+  void retriesOfHealthyKeys_goOn_whileSeveralKeysHang(int hanging) {
     node.provider = key -> key.startsWith("bad") ? hang(key) : refuse(key);
     partition.lead();
     IntStream.range(0, hanging).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 200));

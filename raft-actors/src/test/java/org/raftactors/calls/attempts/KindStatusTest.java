@@ -49,7 +49,7 @@ class KindStatusTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 30})
-  void signal_ignoresKeys_thatHadFailedForLongWhenAnotherSucceeded(int seconds) {
+  void signal_ignoresKeysThatHadFailedForLong_whenAnotherSucceeded(int seconds) {
     node.provider = key -> key.equals("good") ? completedFuture(key) : refuse(key);
     partition.lead().calls(CHARGE, "k", 3);
     time.pass(seconds);

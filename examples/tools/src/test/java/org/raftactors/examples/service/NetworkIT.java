@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -95,10 +96,11 @@ class NetworkIT {
   /** The node lacks about 2 MB of log, which its link carries in 16 s. */
   @Test
   void node_catchesUpWithoutAReset_overANarrowLink() throws Exception {
+    Network router = Objects.requireNonNull(network);
     Node late = wallet.nodes().get(2);
     Network.Machine machine = (Network.Machine) late.host();
     try (var load = ServiceLoad.impatient(wallet)) {
-      network.isolate(machine);
+      router.isolate(machine);
       load.balancer().remove(late);
       load.sendOnly(Request.Action.DEPOSIT);
       load.offer(500, 30);
@@ -112,19 +114,20 @@ class NetworkIT {
       long breaksBefore = breaksInTheLogs();
 
       machine.narrow();
-      network.reconnect();
+      router.reconnect();
 
       assertThat(Service.holdsWithin(90, () -> hasApplied(late, wanted))).as("caught up").isTrue();
       assertThat(breaksInTheLogs()).as("resets in %s", LOGS).isEqualTo(breaksBefore);
     } finally {
-      network.repair();
+      router.repair();
     }
     assertThat(wallet.wrongAccounts()).isEmpty();
   }
 
   private static boolean hasApplied(Node node, Map<Integer, Long> wanted) throws IOException {
     Map<Integer, Long> applied = wallet.appliedIndexes(node);
-    return wanted.keySet().stream().allMatch(id -> applied.getOrDefault(id, 0L) >= wanted.get(id));
+    return wanted.entrySet().stream()
+        .allMatch(each -> applied.getOrDefault(each.getKey(), 0L) >= each.getValue());
   }
 
   private static long breaksInTheLogs() throws IOException {

@@ -137,6 +137,7 @@ class CallScenariosTest {
           add(steps, 0, 2, 8, NarrowFault.PROVIDER_REFUSES_A_NODE);
           add(steps, 0, 10, 8, NarrowFault.PROVIDER_REFUSES_A_NODE);
         }
+        default -> throw new AssertionError(this + " has no faults");
       }
     }
 
