@@ -136,6 +136,7 @@ class LimitsPageTest {
       A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/node/RemotingConnections.java) explains
       what happens at each limit. Each other node, and each [client without a replica](embedding.md#limits), opens up to three
       connections of remoting. Each other node also opens up to two links, for its replicas and for its clients.
+      A [guest](embedding.md#what-the-library-changes-in-your-actor-system) limits only the new connections of remoting, and the length of a frame.
 
       | What | Pekko's remoting | Replication links |
       |---|---|---|
