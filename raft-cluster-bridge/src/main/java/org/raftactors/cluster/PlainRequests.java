@@ -215,9 +215,12 @@ final class PlainRequests<C, Q, R> {
           .waits()
           .await(question, results::decoded, condition, tracing.ofCaller(), within);
     } catch (RequestLimits.Exceeded e) {
-      PartitionId owner = named != null ? named.id() : engine.ownerOf(host.keys().position(key));
-      return engine.rejectRead(owner, e, results::decoded);
+      return engine.rejectRead(partitionOf(key), e, results::decoded);
     }
+  }
+
+  PartitionId partitionOf(String key) {
+    return named != null ? named.id() : engine.ownerOf(host.keys().position(key));
   }
 
   private byte[] encoded(Q query) {

@@ -677,6 +677,14 @@ public final class RaftClient<C, Q, R> {
     return host.restoredCluster();
   }
 
+  ActorSystem<?> system() {
+    return system;
+  }
+
+  Duration deadline() {
+    return host.deadline();
+  }
+
   RequestKeys<C, Q> keys() {
     return plain.keys();
   }

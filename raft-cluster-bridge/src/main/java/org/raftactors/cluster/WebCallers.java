@@ -1,0 +1,312 @@
+package org.raftactors.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.ReadLevel;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.ThreadContext;
+import org.raftactors.tracing.Tracing;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the requests of HTTP callers to a client, and turns the outcomes into {@linkplain
+ * WebReply#ofWrite statuses}. It works with any server, and is used by many threads. No method but
+ * {@link #close} blocks, and no stage fails: an exception is answered with 500.
+ *
+ * <p><b>Deadlines.</b> A caller may name its timeout in the header {@code Request-Timeout-Ms}. A
+ * tenth of it is kept for the network, and the client gets the rest. Without the header, the
+ * deadlines of the client's settings apply.
+ *
+ * <p><b>Overload.</b> Only a bounded number of requests is under way. The busy partitions share
+ * these places, so one without a leader does not block the others. A further request waits for a
+ * quarter of its timeout, or for 250 ms without the header, and then gets 503.
+ *
+ * <p>The functions that make replies run like the callbacks of the client, and must not block.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+@SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only to themselves.
+public final class WebCallers<C, Q, R> implements AutoCloseable {
+
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(WebCallers.class));
+  private static final String ID = "Idempotency-Key";
+  private static final String TIMEOUT = "Request-Timeout-Ms";
+  private static final Pattern MILLIS = Pattern.compile("0*[1-9]\\d{0,7}");
+  private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
+  private static final Duration USUAL_WAIT = Duration.ofMillis(250);
+  private static final Duration LONGEST_CLOSE = Duration.ofSeconds(8);
+  private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
+  private static final WebReply CLOSED = WebReply.rejected("this node is stopping");
+  private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
+  private static final WebReply NO_OUTCOME =
+      WebReply.of(504, "Unknown: there is no outcome yet. Retry with the same id.");
+
+  private final RaftClient<C, Q, R> client;
+  private final ProcessEnvironment process;
+  private final WebAdmission admission;
+  private final Set<CompletableFuture<WebReply>> underWay = newSet();
+  private final Set<CompletableFuture<WebReply>> waits = newSet();
+  private volatile boolean waitsHaveEnded;
+  private volatile boolean closed;
+
+  /**
+   * Makes the callers' side of a client. Keep one for each client.
+   *
+   * @param client a client whose codecs {@linkplain org.raftactors.Codecs#withKeys name the keys}
+   * @param maxRequests about this many requests are under way at a time, such as 256. More give
+   *     larger batches, but slower answers in an overload.
+   */
+  public WebCallers(RaftClient<C, Q, R> client, int maxRequests) {
+    if (maxRequests < 1) {
+      throw new IllegalArgumentException("maxRequests must be at least 1, but is " + maxRequests);
+    }
+    this.client = client;
+    this.process = ProcessEnvironment.of(client.system());
+    this.admission = new WebAdmission(maxRequests);
+  }
+
+  /**
+   * Applies a command once for the request's header {@code Idempotency-Key}. A request without that
+   * header gets 400, and another request with the same key and id gets 422.
+   *
+   * @param request the HTTP request
+   * @param command the command, which should have been validated
+   * @param ofResult answers the committed command
+   * @return the reply
+   */
+  public CompletionStage<WebReply> write(
+      WebRequest request, C command, Function<? super R, WebReply> ofResult) {
+    String id = new String(request.header(ID).orElse("").getBytes(ISO_8859_1), UTF_8);
+    if (id.isBlank()) {
+      return refuse("'" + request + "' needs a unique id in the header " + ID + ".");
+    }
+    if (id.indexOf(NOT_UTF_8) >= 0) { // Different ids would become equal.
+      return refuse("The header " + ID + " must be ASCII or UTF-8, but is '" + id + "'.");
+    }
+    return admit(
+        request,
+        () -> client.keys().ofCommand(command),
+        client.hosted().deadline(),
+        (key, within) ->
+            client
+                .proposeOnce(key, command, RequestId.of(id, request.idContent()), within)
+                .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult)));
+  }
+
+  /**
+   * Applies a command without an id. <b>A caller's retry can apply it again</b>, also after a later
+   * command, so use this only for commands whose repetition does no harm.
+   *
+   * @param request the HTTP request
+   * @param command the command, which should have been validated
+   * @param ofResult answers the committed command
+   * @return the reply
+   */
+  public CompletionStage<WebReply> writeRepeatable(
+      WebRequest request, C command, Function<? super R, WebReply> ofResult) {
+    return admit(
+        request,
+        () -> client.keys().ofCommand(command),
+        client.deadline(),
+        (key, within) ->
+            client
+                .propose(key, command, within)
+                .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult)));
+  }
+
+  /**
+   * Reads linearizably.
+   *
+   * @param request the HTTP request
+   * @param query the query
+   * @param ofResult answers the result
+   * @return the reply
+   */
+  public CompletionStage<WebReply> read(
+      WebRequest request, Q query, Function<? super R, WebReply> ofResult) {
+    return admit(
+        request,
+        () -> client.keys().ofQuery(query),
+        client.deadline(),
+        (key, within) ->
+            client
+                .read(key, query, ReadLevel.LINEARIZABLE, within)
+                .thenApply(outcome -> WebReply.ofRead(outcome, ofResult)));
+  }
+
+  /**
+   * {@linkplain RaftClient#readWhen(Object, Predicate, Duration) Waits} until a result meets a
+   * condition. A wait takes no place. When its time is over or the node stops, the caller gets 504
+   * with {@code Retry-After}, and should ask again.
+   *
+   * @param request the HTTP request
+   * @param query the query
+   * @param condition tests each result, and must not block
+   * @param longest the longest wait, which the caller's timeout can shorten
+   * @param ofResult answers the result that has met the condition
+   * @return the reply
+   */
+  public CompletionStage<WebReply> readWhen(
+      WebRequest request,
+      Q query,
+      Predicate<? super R> condition,
+      Duration longest,
+      Function<? super R, WebReply> ofResult) {
+    return answer(
+        request,
+        reply -> {
+          Duration within = Collections.min(List.of(longest, rest(request, longest)));
+          track(waits, reply);
+          if (waitsHaveEnded || within.isNegative() || within.isZero()) {
+            return completedFuture(waitsHaveEnded ? WAIT_ENDED : WebReply.WAIT_EXPIRED);
+          }
+          var wait = client.readWhen(query, condition, within).toCompletableFuture();
+          var unusedIfGone = request.abandoned().thenRun(() -> reply.complete(NO_OUTCOME));
+          var unused = reply.thenRun(() -> wait.cancel(false));
+          return wait.thenApply(outcome -> WebReply.ofRead(outcome, ofResult));
+        });
+  }
+
+  /** Tells all present and later waiting callers to ask again. Call this when a stop begins. */
+  public void endWaits() {
+    waitsHaveEnded = true;
+    List.copyOf(waits).forEach(reply -> reply.complete(WAIT_ENDED));
+  }
+
+  /**
+   * Ends the waits, and answers later requests with 503. It blocks until the requests under way
+   * have their outcomes, and answers the remaining ones with 504 after eight seconds.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    endWaits();
+    var open = List.copyOf(underWay);
+    var all = CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));
+    process.join(process.completeOnTimeout(all.handle((any, failure) -> 0), 0, LONGEST_CLOSE));
+    open.forEach(reply -> reply.complete(NO_OUTCOME));
+  }
+
+  private interface Work {
+    CompletionStage<WebReply> begin(String key, Duration within);
+  }
+
+  /** Begins the work when the request has a place, unless its time is over or it has its reply. */
+  private CompletionStage<WebReply> admit(
+      WebRequest request, Supplier<String> keyOf, Duration usual, Work work) {
+    return answer(
+        request,
+        reply -> {
+          String key = keyOf.get();
+          PartitionId partition = client.plain().partitionOf(key);
+          Function<Boolean, CompletionStage<WebReply>> begin =
+              admitted -> {
+                if (!admitted) {
+                  return completedFuture(BUSY);
+                }
+                // An exception must fail the stage, so that the request returns its place.
+                return completedFuture(rest(request, usual))
+                    .thenCompose(
+                        rest ->
+                            rest.toNanos() <= 0 || reply.isDone() || request.abandoned().isDone()
+                                ? completedFuture(BUSY)
+                                : work.begin(key, rest))
+                    .whenComplete((any, failure) -> admission.leave(partition));
+              };
+          var unusedStart = request.nanosSinceFirstUse(process.nanoTime());
+          CompletableFuture<Boolean> turn = admission.enter(partition);
+          return turn.isDone() ? turn.thenCompose(begin) : later(request, turn, begin);
+        });
+  }
+
+  private CompletionStage<WebReply> later(
+      WebRequest request,
+      CompletableFuture<Boolean> turn,
+      Function<Boolean, CompletionStage<WebReply>> begin) {
+    var longest = request.header(TIMEOUT).map(all -> millis(all).dividedBy(4)).orElse(USUAL_WAIT);
+    var unused = request.abandoned().thenRun(() -> turn.complete(false));
+    ThreadContext caller = Tracing.get(client.system()).ofCaller();
+    Executor threads = client.system().executionContext();
+    return process
+        .completeOnTimeout(turn, false, longest)
+        .thenComposeAsync(begin, task -> threads.execute(() -> caller.run(task)));
+  }
+
+  /** Checks what all requests have in common, and sees to it that each gets one reply. */
+  private CompletionStage<WebReply> answer(
+      WebRequest request, Function<CompletableFuture<WebReply>, CompletionStage<WebReply>> work) {
+    var wrong = request.header(TIMEOUT).filter(millis -> !MILLIS.matcher(millis).matches());
+    if (wrong.isPresent()) {
+      String rule = " must be a whole number of milliseconds from 1 to 99999999, but is '";
+      return refuse("The header " + TIMEOUT + rule + wrong.get() + "'.");
+    }
+    var reply = new CompletableFuture<WebReply>();
+    track(underWay, reply);
+    var unused =
+        (closed ? completedFuture(CLOSED) : completedFuture(reply).thenCompose(work))
+            .whenComplete(
+                (result, failure) -> {
+                  if (!reply.isDone()) {
+                    reply.complete(failure == null && result != null ? result : failed(failure));
+                  }
+                });
+    return reply;
+  }
+
+  private Duration rest(WebRequest request, Duration usual) {
+    long spent = request.nanosSinceFirstUse(process.nanoTime());
+    return request
+        .header(TIMEOUT)
+        .map(all -> millis(all).multipliedBy(9).dividedBy(10).minusNanos(spent))
+        .orElse(usual);
+  }
+
+  private static Duration millis(String header) {
+    return Duration.ofMillis(Long.parseLong(header));
+  }
+
+  private static WebReply failed(@Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof RequestIdReusedException) {
+      return WebReply.of(422, "This " + ID + " was used for another request.");
+    }
+    cause = cause != null ? cause : new NullPointerException("the function has returned no reply");
+    LOG.warn("an HTTP request has failed, and is answered with 500", LogText.redact(cause));
+    return WebReply.of(500, cause.toString());
+  }
+
+  private static CompletionStage<WebReply> refuse(String reason) {
+    return completedFuture(WebReply.of(400, reason));
+  }
+
+  private static void track(Set<CompletableFuture<WebReply>> set, CompletableFuture<WebReply> it) {
+    set.add(it);
+    var unused = it.whenComplete((any, failure) -> set.remove(it));
+  }
+
+  private static Set<CompletableFuture<WebReply>> newSet() {
+    return Collections.synchronizedSet(new LinkedHashSet<>());
+  }
+}
