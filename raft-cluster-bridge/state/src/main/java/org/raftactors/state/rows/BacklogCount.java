@@ -35,6 +35,7 @@ final class BacklogCount {
   /** Due commands do not wait for a slice in which no letter was settled for this long. */
   private static final long STANDSTILL_MILLIS = 10_000;
 
+  private static final long TARGET_BITS = 2047;
   private static final long JUST_NOW = Long.MAX_VALUE;
 
   /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
@@ -66,6 +67,9 @@ final class BacklogCount {
   }
 
   private final Map<Long, Long> weights = new HashMap<>(0);
+
+  /** The numbers of letters, by a few bits of their target's hash. */
+  private final Map<Long, Long> byTarget = new HashMap<>(0);
 
   /**
    * The part of the weights that belongs to stalled pairs. Only leaders' decisions depend on it.
@@ -107,12 +111,18 @@ final class BacklogCount {
     used = true;
     letters += sign;
     addTo(weights, item.slice(), sign * item.weight());
+    addTo(byTarget, item.target() & TARGET_BITS, sign);
     addTo(bySecond, second, sign);
     if (item.ofStalledPair()) {
       addStalled(item, sign * item.weight());
     } else if (item.toItself()) {
       own.addMoving(sign * item.weight());
     }
+  }
+
+  /** Is false only if no counted letter has the target of an item. */
+  boolean mayHaveTargetOf(Item item) {
+    return byTarget.containsKey(item.target() & TARGET_BITS);
   }
 
   /** Notes that the pair of an item has stalled or goes on, with the weight of its letters. */

@@ -90,6 +90,13 @@ final class BacklogCounter {
     return !isEarlierThanAll && rows.get(WAITING, mark) != null;
   }
 
+  /** Returns the letter that waits before a removed one. Mostly no read is needed to find none. */
+  @Nullable Letter waitingBefore(LetterRows rows, Letter removed) {
+    boolean isAlone =
+        removed.number() == 1 || (isComplete() && !sums.mayHaveTargetOf(itemOf(rows, removed)));
+    return isAlone ? null : rows.get(WAITING, removed.before());
+  }
+
   BacklogCount.Item itemOf(LetterRows rows, Letter letter) {
     return BacklogCount.Item.of(letter, rows.call().keySpace, stallOf(rows, letter) != null);
   }

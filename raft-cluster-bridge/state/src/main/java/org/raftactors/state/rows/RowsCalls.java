@@ -168,7 +168,9 @@ final class RowsCalls implements StoredCalls {
               ? null
               : new StoredCall(
                   CallRows.decode(address, value),
-                  new ScheduledRows(call, key).timeOfName(name).orElse(StoredCall.NO_DEADLINE),
+                  call.post.mayHaveSchedules(call)
+                      ? new ScheduledRows(call, key).timeOfName(name).orElse(StoredCall.NO_DEADLINE)
+                      : StoredCall.NO_DEADLINE,
                   CallValue.requestOf(value),
                   CallValue.traceOf(value));
         });

@@ -79,6 +79,10 @@ final class RowsPost implements Post {
   private @Nullable List<Letter> due = new ArrayList<>(0);
 
   private List<Letter> forwarded = new ArrayList<>(0);
+
+  /** False only if no key has a scheduled command. Null until it is needed. */
+  private @Nullable Boolean hasSchedules;
+
   private int dueBeforeEntry;
   private long dueWeight;
   private long withoutCaller;
@@ -201,10 +205,19 @@ final class RowsPost implements Post {
     } else if (timed.length > 0) {
       timetable.note(call.keySpace.position(key), ByteBuffer.wrap(timed).getLong());
       stored.noteAddition();
+      hasSchedules = true;
     } else {
       calls.end(call, key, name);
     }
     new ScheduledRows(call, key).set(name, timed);
+  }
+
+  /** Spares the reads for the deadlines of calls. Do not ask within an entry that can be undone. */
+  boolean mayHaveSchedules(Call call) {
+    if (hasSchedules == null) {
+      hasSchedules = call.access.get(() -> Section.TIMES.hasRows(call.reader, call.spaces));
+    }
+    return hasSchedules;
   }
 
   /**
@@ -265,7 +278,9 @@ final class RowsPost implements Post {
     byte[] command = CallOutcome.commandOf(outcome);
     String kind = calls.end(rows.call(), key, id);
     if (kind != null) {
-      new ScheduledRows(rows.call(), key).set(id, new byte[0]);
+      if (mayHaveSchedules(rows.call())) {
+        new ScheduledRows(rows.call(), key).set(id, new byte[0]);
+      }
       if (command != null) {
         Letter last = rows.mark(SENT, Letter.none(key, key));
         sendAfter(rows, context, last, command, false, CallOutcome.traceOf(outcome));
@@ -379,6 +394,7 @@ final class RowsPost implements Post {
     suspended.rowsReplaced();
     calls.rowsReplaced();
     counter = null;
+    hasSchedules = null;
     due = null;
     ofEntry.clear();
   }
@@ -542,7 +558,7 @@ final class RowsPost implements Post {
       rows.delete(WAITING, letter);
       counter(rows).remove(rows, letter);
       calls.outcomes.settled(letter);
-      letter = letter.number() == 1 ? null : rows.get(WAITING, letter.before());
+      letter = counter(rows).waitingBefore(rows, letter);
     }
     if (endsStall && !resumes && isOnHold(rows, mark)) {
       rows.put(STALLED, mark.unsent()); // A retry was under way when the hold began.

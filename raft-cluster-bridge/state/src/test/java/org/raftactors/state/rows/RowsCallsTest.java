@@ -81,6 +81,23 @@ class RowsCallsTest {
   }
 
   @Test
+  void deadline_isLookedFor_onceAnyKeyHasAScheduledCommand() {
+    leader.answer("k", leader.call("k", 7L), "first");
+    assertThat(leader.arrivedAt(1)).containsExactly("first");
+    String plain = leader.call("k", 8L);
+    int before = node.database.gets;
+    assertThat(leader.calls.find("k", plain)).isNotNull();
+    assertThat(node.database.gets - before).as("reads for a call").isOne();
+
+    String id = leader.call("k", 9L, 100, "late");
+    assertThat(Objects.requireNonNull(leader.calls.find("k", id)).deadlineMillis()).isEqualTo(100);
+    leader.post.rowsReplaced();
+    leader.answer("k", id, "second");
+
+    assertThat(leader.arrivedAt(100)).containsExactly("second");
+  }
+
+  @Test
   void outcome_isDropped_afterTheDeadlineHasEndedTheCall() {
     String id = leader.call("k", 7L, 100, "late");
     assertThat(leader.arrivedAt(99)).isEmpty();
