@@ -36,8 +36,8 @@ final class BacklogNode {
   /** The key that makes all charges. If it is empty, each charge has its own key. */
   static final String ONE_KEY = System.getProperty("backlog.key", "");
 
-  /** Old calls get so many of the default places. */
-  static final int OLD_PLACES = ONE_KEY.isEmpty() ? 12 : 8;
+  /** Retries get so many of the default places, and those of one key get half of them. */
+  static final int OLD_PLACES = ONE_KEY.isEmpty() ? 12 : 6;
 
   /** Of so many attempts, the first {@link #OLD_PLACES} wait for each other. */
   static final int WAVE = 1_000;
