@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
-import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.RaftSerializer;
@@ -94,11 +94,20 @@ public final class ClientLinks implements Extension {
     return leaderNews;
   }
 
-  /** Takes in the accepted hello of another node, which runs at an address of remoting. */
-  public void heard(String self, String node, Address at, Optional<Offer> offer) {
+  /**
+   * Takes in the accepted hello of another node, which runs at an address of remoting.
+   *
+   * @param ownLinks gives the links of this system at the first hello
+   */
+  public void heard(
+      String self,
+      String node,
+      Address at,
+      Optional<Offer> offer,
+      Supplier<ReplicaLinks> ownLinks) {
     ReplicaLinks own = links;
     if (own == null) {
-      own = ReplicaEnvironment.of(system).links().apply(system);
+      own = ownLinks.get();
       own.receiveClientFrames(this::receive);
       links = own;
     }

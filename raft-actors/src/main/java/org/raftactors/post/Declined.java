@@ -7,13 +7,14 @@ import org.raftactors.Rejection;
 import org.raftactors.core.hosted.Failure;
 import org.raftactors.core.hosted.FailureCause;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.tracing.Tracing;
 
 /**
  * Says that a request had no effect. A state machine throws it as it throws a {@code
  * KeyNotOwnedException}, but the entry then leaves no trace: its request id can be used for a
  * retry, and its ticket stays open.
  */
-public final class Declined extends RuntimeException {
+public final class Declined extends RuntimeException implements Tracing.Coded {
   private static final long serialVersionUID = 1L;
 
   private static final String BELOW_LEVEL =
@@ -89,6 +90,11 @@ public final class Declined extends RuntimeException {
 
   public RejectCause rejection() {
     return rejection;
+  }
+
+  @Override
+  public String code() {
+    return rejection.code();
   }
 
   /**

@@ -12,12 +12,10 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.Rejection;
-import org.raftactors.calls.PendingCall;
 import org.raftactors.core.post.Trace;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.post.Declined;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.process.ThreadContext;
@@ -30,6 +28,11 @@ import org.slf4j.LoggerFactory;
  * {@link ThreadContext} of the application's code, with or without a tracer. Thread-safe.
  */
 public final class Tracing implements Extension {
+
+  /** An exception that a span reports by a code, and not by the name of its class. */
+  public interface Coded {
+    String code();
+  }
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Tracing.class));
   private static final Span UNTRACED = new Span(null, null);
@@ -141,11 +144,11 @@ public final class Tracing implements Extension {
   }
 
   /** Begins an attempt of a call in the same way. */
-  public Span attempt(@Nullable Trace parent, PendingCall call) {
+  public Span attempt(@Nullable Trace parent, String kind, String id) {
     Span span = new Span(parent, ofNoRequest.enter());
     return parent == null
         ? span
-        : enter(span, () -> "call " + call.kind(), Kind.CONSUMER, "raft.call.id", call.id());
+        : enter(span, () -> "call " + kind, Kind.CONSUMER, "raft.call.id", id);
   }
 
   private Span enter(Span span, Supplier<String> name, Kind kind, String attribute, String value) {
@@ -253,7 +256,7 @@ public final class Tracing implements Extension {
 
     private static String typeOf(Throwable failure) {
       Throwable cause = Objects.requireNonNull(Stages.cause(failure));
-      return cause instanceof Declined no ? no.rejection().code() : cause.getClass().getName();
+      return cause instanceof Coded coded ? coded.code() : cause.getClass().getName();
     }
   }
 }

@@ -236,7 +236,8 @@ final class CallRunner {
 
   /** Whatever a handler throws fails only its attempt, because no state depends on it. */
   private void attempt(Job job) {
-    Tracing.Span span = attempts.tracing.attempt(job.stored.trace(), job.call);
+    Tracing.Span span =
+        attempts.tracing.attempt(job.stored.trace(), job.call.kind(), job.call.id());
     CompletionStage<?> stage;
     try {
       stage = job.queue.sweep.attempt(job.stored);

@@ -15,7 +15,6 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.state.Addresses;
 import org.raftactors.loop.Loops;
 
 /**
@@ -86,7 +85,7 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
    * Pekko names a plugin's actor by its setting. A replica's writes wait for the snapshot store.
    */
   private static boolean isInNode(ActorPath path) {
-    return path.name().equals(Addresses.NODE)
+    return path.name().equals(NodeSettings.ACTOR)
         || path.name().equals(NodePlugins.SNAPSHOT)
         || (!(path instanceof RootActorPath) && isInNode(path.parent()));
   }

@@ -98,6 +98,9 @@ public record NodeSettings(
   /** Configuration path of the dispatcher that partitions run on; Pekko reads what is there. */
   public static final String DISPATCHER = PATH + ".dispatcher";
 
+  /** The name of a node's actor below {@code /system}, by which its dispatcher knows it. */
+  public static final String ACTOR = "raft-node";
+
   /**
    * Reads and checks the settings.
    *

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
@@ -46,7 +47,7 @@ import org.raftactors.remoting.RequestRelay;
 public final class Addresses {
 
   /** The name of a node's actor below {@code /system}. */
-  public static final String NODE = "raft-node";
+  public static final String NODE = NodeSettings.ACTOR;
 
   private static final String REPLICA_PREFIX = "p-";
 
