@@ -3,7 +3,6 @@ package org.raftactors.security;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,7 +12,15 @@ final class NodeNames {
 
   private static final Integer URI_TYPE = 6;
 
+  /** Stands for every node, so that nodes can share a certificate. No node can have this id. */
+  private static final String EVERY_NODE = "*";
+
   private NodeNames() {}
+
+  /** Tells whether the ids in a certificate include a node. */
+  static boolean include(Set<String> named, String node) {
+    return named.contains(node) || named.contains(EVERY_NODE);
+  }
 
   static Set<String> in(X509Certificate certificate) {
     Collection<List<?>> names;
@@ -37,7 +44,9 @@ final class NodeNames {
   static void require(X509Certificate certificate, Set<String> expected)
       throws RefusedCertificateException {
     Set<String> named = in(certificate);
-    if (expected.isEmpty() ? named.isEmpty() : Collections.disjoint(named, expected)) {
+    if (expected.isEmpty()
+        ? named.isEmpty()
+        : expected.stream().noneMatch(id -> include(named, id))) {
       String id = expected.isEmpty() ? "ID" : expected.iterator().next();
       throw new RefusedCertificateException(
           RefusalReason.WRONG_NAME,

@@ -62,7 +62,7 @@ public final class PeerEngine extends GuardedEngine {
   }
 
   private boolean names(String node, String use) {
-    if (nodes.contains(node)) {
+    if (NodeNames.include(nodes, node)) {
       return true;
     }
     check.report(

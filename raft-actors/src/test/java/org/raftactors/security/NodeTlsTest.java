@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.security.TestCa.Issued;
 import org.raftactors.security.TestCa.Node;
 
@@ -141,6 +142,26 @@ class NodeTlsTest {
     assertThat(connects(n1.expecting("n2"), n2)).isTrue();
     assertThat(connects(n1.expecting("n3"), n2)).isFalse();
     assertThat(n1.refusals()).containsExactly("wrong-name");
+  }
+
+  @Test
+  void sharedCertificate_namesEveryNodeOfItsCa() throws Exception {
+    Issued shared = ca.issue("*", 10);
+    Node n3 = new Node(directory, "n3", shared, ca);
+    PeerEngine toShared = n1.expecting("n3").tls().connecting("link", "there", 1);
+
+    assertThat(new Connection(toShared, n3).carriesData()).isTrue();
+    assertThat(toShared.mayBe("n7")).isTrue();
+    assertThat(toShared.mayHost(1, new ReplicaId(8))).isTrue();
+    assertThat(connects(n3, new Node(directory, "n4", shared, ca))).isTrue();
+    assertThat(connects(n3.expecting("n1"), n2)).isFalse();
+    assertRefused(stranger(new TestCa().issue("*", 10)), "foreign", "issued by 'CN=root'");
+  }
+
+  @Test
+  void asteriskInAnId_isNoPattern() {
+    assertThatThrownBy(() -> new Node(directory, "n1", ca.issue("n*", 10), ca))
+        .hasMessageContaining("does not name node n1");
   }
 
   @Test

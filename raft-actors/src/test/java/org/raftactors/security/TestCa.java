@@ -172,6 +172,16 @@ public final class TestCa {
             Files.writeString(files.resolve("ca.pem"), certificate));
   }
 
+  /** Writes a new certificate for all nodes with its key, and returns its serial number. */
+  public BigInteger share(Path files, int days) throws Exception {
+    Issued issued = issue("*", days);
+    Files.writeString(files.resolve("ca"), certificate);
+    Files.writeString(files.resolve("certificate"), issued.chain());
+    Files.writeString(
+        files.resolve("key"), pem(new JcaPKCS8Generator(issued.keys().getPrivate(), null)));
+    return issued.serial();
+  }
+
   /** Gives a node a new certificate of this CA. */
   public void renew(Node node, String id) throws Exception {
     node.install(issue(id, 20));
@@ -197,7 +207,7 @@ public final class TestCa {
   }
 
   /** A list that is overdue. */
-  String revoke(BigInteger... revoked) throws Exception {
+  public String revoke(BigInteger... revoked) throws Exception {
     X509v2CRLBuilder list =
         new X509v2CRLBuilder(name, Date.from(start)).setNextUpdate(Date.from(start));
     for (BigInteger each : revoked) {
