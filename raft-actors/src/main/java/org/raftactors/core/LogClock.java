@@ -19,6 +19,10 @@ import org.raftactors.core.membership.ReplicaId;
  * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no
  * harm.
  *
+ * <p>The time also follows the messages that other logs send, so that none arrives before it was
+ * sent. It does so only up to two seconds beyond the majority's clock, because one partition with a
+ * wrong time would otherwise fire the deadlines of all others.
+ *
  * <p>A leap of all clocks would have a majority. So each process gives its replicas a {@code
  * SteadyClock} as their wall clock, which leaves out a leap until it has lasted.
  */
@@ -28,6 +32,9 @@ final class LogClock {
 
   /** So far from what a majority says, a leader's clock is still taken as it is. */
   private static final long TOLERANCE_MILLIS = 1_000;
+
+  /** So far beyond what a majority says, the time follows a message. */
+  private static final long MESSAGE_LEAD_MILLIS = 2_000;
 
   private static final long SLOWER = ClockReport.SLOWER;
 
@@ -61,6 +68,9 @@ final class LogClock {
   private boolean running;
 
   private @Nullable Reading own;
+
+  /** The newest time of sending among the messages since the last advance; 0 if there were none. */
+  private long sentAt;
 
   /** Null unless the own clock has leapt ahead, and no other clock confirms it. */
   private @Nullable Leap leap;
@@ -116,6 +126,11 @@ final class LogClock {
     }
   }
 
+  /** At a leader: a message that was sent at a time of another log waits for its entry. */
+  void received(long sentAtMillis) {
+    sentAt = Math.max(sentAt, sentAtMillis);
+  }
+
   /** At a leader: lets the time go on to the present, and tells it. */
   long advance(Configuration configuration, long now) {
     long elapsed = Math.max(0, now - at);
@@ -134,6 +149,11 @@ final class LogClock {
     } else {
       leap = follow(earlier == null ? new Leap(now, false) : earlier, wanted, elapsed, now);
     }
+    if (leap == null) { // A message does not confirm a leap.
+      long clock = confirmed ? majority + now / MILLI : wanted;
+      millis = Math.max(millis, Math.min(sentAt, clock + MESSAGE_LEAD_MILLIS));
+    }
+    sentAt = 0;
     at = Math.max(at, now);
     running = true;
     return millis;

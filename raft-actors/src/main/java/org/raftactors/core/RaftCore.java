@@ -118,6 +118,18 @@ public final class RaftCore {
   }
 
   /**
+   * A message from another key is about to be proposed. Its entry gets no earlier time than that of
+   * its sending, unless that is more than two seconds beyond the clocks of a majority.
+   *
+   * @param sentAtMillis the sender's log time
+   */
+  public void followMessage(long sentAtMillis) {
+    if (state.isLeader()) {
+      state.clock.received(sentAtMillis);
+    }
+  }
+
+  /**
    * The disk has no room for commands. Refuses the proposals that are not in the log yet.
    *
    * @param now monotonic nanoseconds

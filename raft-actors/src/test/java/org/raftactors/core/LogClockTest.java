@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
@@ -57,6 +59,44 @@ class LogClockTest {
     for (long step : new long[] {1, 50, 3, HOUR, 2, 1, 1}) {
       assertThat(cluster.after(step)).isEqualTo(cluster.rightTime() + 300);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void logTime_followsAMessageAndReturnsToTheClocks(int voters) {
+    Cluster cluster = new Cluster(ZERO, new long[voters]);
+    cluster.clock.received(ZERO + 500);
+    cluster.clock.received(ZERO + 100);
+    assertThat(cluster.after(10)).isEqualTo(ZERO + 500);
+    assertThat(cluster.after(100)).isEqualTo(ZERO + 590);
+    assertThat(cluster.after(5 * SECOND)).isEqualTo(cluster.rightTime());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void logTime_staysTwoSecondsAhead_whileMessagesAreADayAhead(int voters) {
+    Cluster cluster = new Cluster(ZERO, new long[voters]);
+    for (int message = 0; message < 100; message++) {
+      cluster.clock.received(ZERO + 24 * HOUR);
+      assertThat(cluster.after(10)).isEqualTo(cluster.rightTime() + 2 * SECOND);
+    }
+    assertThat(cluster.after(21 * SECOND)).isEqualTo(cluster.rightTime());
+  }
+
+  @Test
+  void message_addsNothingToTheLeadOfTheLeadersClock() {
+    Cluster cluster = new Cluster(ZERO, YEAR, 0, 0);
+    cluster.clock.received(ZERO + YEAR);
+    assertThat(cluster.after(10)).isEqualTo(cluster.rightTime() + 2 * SECOND);
+  }
+
+  @Test
+  void message_confirmsNoLeapOfTheOnlyClock() {
+    Cluster cluster = new Cluster(ZERO, 0);
+    cluster.after(10);
+    cluster.wrong[0] = YEAR;
+    cluster.clock.received(ZERO + YEAR);
+    assertThat(cluster.after(10)).isEqualTo(cluster.rightTime());
   }
 
   @Test

@@ -24,6 +24,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.StoredIds;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Packet;
 import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.post.IdLifetime;
@@ -246,10 +247,17 @@ final class HostedIntake {
       } else if (!check.fitsTargets(entry.body(), commands)) {
         refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
       } else {
+        followMessages(entry.body().packet());
         add(place, withLifetime(place, entry), commands);
         return true;
       }
       return false;
+    }
+
+    private void followMessages(@Nullable Packet packet) {
+      if (packet != null && packet.kind() == Packet.Kind.DELIVER) {
+        packet.letters().forEach(letter -> core.followMessage(letter.sentAt()));
+      }
     }
 
     private Payload withLifetime(int place, HostedEntry entry) {
