@@ -27,6 +27,7 @@
     <module>raft-cluster-bridge/metrics</module>
     <module>raft-cluster-bridge/persistence</module>
     <module>raft-cluster-bridge/s3</module>
+    <module>raft-cluster-bridge/spring</module>
     <module>raft-cluster-bridge/publishing/bom</module>
     <module>examples</module>
     <module>examples/tools</module>
@@ -97,6 +98,9 @@
     <h2.version>2.3.232</h2.version>
     <kotlin.version>2.2.21</kotlin.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <!-- As those of Spring Boot. -->
+    <spring.version>6.2.19</spring.version>
+    <servlet.version>6.0.0</servlet.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
 
@@ -104,6 +108,7 @@
     <pekko.lowest.version>1.1.5</pekko.lowest.version>
     <pekko.lowest-for-journal.version>1.2.1</pekko.lowest-for-journal.version>
     <jackson.highest.version>2.23.0</jackson.highest.version>
+    <spring-boot.highest.version>4.2.0</spring-boot.highest.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -187,6 +192,11 @@
       <dependency>
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -639,6 +649,7 @@
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/javadsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/scaladsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/snapshot/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/spring/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/state/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/fuzz/*.java</sourceFileInclude>

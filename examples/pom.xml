@@ -103,6 +103,12 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the tests of the API and of the manual. It brings no part of Spring. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -57,6 +57,10 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-s3</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-spring-boot-starter</artifactId>
+    </dependency>
 
     <!-- The optional dependencies that nothing brings, for DeclaredDependenciesIT. -->
     <dependency>
@@ -67,6 +71,15 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-webmvc</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>${servlet.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -98,6 +111,8 @@
             <pekko.lowest.version>${pekko.lowest.version}</pekko.lowest.version>
             <pekko.lowest-for-journal.version>${pekko.lowest-for-journal.version}</pekko.lowest-for-journal.version>
             <jackson.highest.version>${jackson.highest.version}</jackson.highest.version>
+            <spring-boot.version>${spring-boot.version}</spring-boot.version>
+            <spring-boot.highest.version>${spring-boot.highest.version}</spring-boot.highest.version>
             <scala.version>${scala.version}</scala.version>
             <logback.version>${logback.version}</logback.version>
           </systemPropertyVariables>

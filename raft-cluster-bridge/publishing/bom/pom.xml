@@ -62,6 +62,11 @@
         <artifactId>raft-cluster-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- RocksDB decides which stores can be read, and other libraries bring older versions. -->
       <dependency>
         <groupId>org.rocksdb</groupId>

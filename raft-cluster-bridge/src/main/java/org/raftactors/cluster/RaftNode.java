@@ -137,6 +137,11 @@ public final class RaftNode implements Extension {
       this.passing = passing;
     }
 
+    /** {@return true if the next start may succeed without a change} */
+    public boolean mayPass() {
+      return passing;
+    }
+
     @Override
     public String toString() {
       return "the node cannot start: " + text;

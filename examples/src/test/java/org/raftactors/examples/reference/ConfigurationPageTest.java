@@ -105,6 +105,7 @@ class ConfigurationPageTest {
               "The log archive",
               "See [restoring to a point in time](backups.md#the-log-archive).",
               "log-archive"),
+          new Job("Spring Boot", "See [the starter](spring.md).", "spring\\."),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
           new Job("State on disk", "See [the state store](disks.md#the-state-store).", "state\\."),

@@ -19,11 +19,14 @@ final class Sources {
   /** The shop has an application.conf of its own, which the reference does not describe. */
   private static final Set<String> SKIPPED = Set.of("target", "test", "data", ".git", "shop");
 
-  /** The same holds for this file of the starter project. */
+  /** The same holds for this file of the starter project, and for that of the Spring example. */
   private static final String STARTER = "wallet/src/main/resources/application.conf";
 
   private static final List<Path> FILES =
-      walk().stream().filter(file -> !file.endsWith(STARTER)).toList();
+      walk().stream()
+          .filter(file -> !file.endsWith(STARTER))
+          .filter(file -> !file.endsWith("spring/src/main/resources/application.conf"))
+          .toList();
 
   private Sources() {}
 

@@ -49,7 +49,8 @@ class CentralBundleIT {
           "raft-cluster-admin",
           "raft-cluster-metrics",
           "raft-cluster-persistence",
-          "raft-cluster-s3");
+          "raft-cluster-s3",
+          "raft-cluster-spring-boot-starter");
 
   private static final List<String> JARS = List.of(".jar", "-sources.jar", "-javadoc.jar");
   private static final Map<String, String> OWNER =

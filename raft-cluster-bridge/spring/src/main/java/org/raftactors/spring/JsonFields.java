@@ -1,0 +1,141 @@
+package org.raftactors.spring;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Names the field that is missing or wrong in a body. Spring's mappers fill a missing field with
+ * null or zero, with which {@code apply} would throw at each retry, or do something else than the
+ * caller has meant. The application owns these mappers, so the check looks at their results.
+ */
+final class JsonFields {
+
+  private static final ObjectMapper TREES = new ObjectMapper();
+
+  private JsonFields() {}
+
+  /** Refuses a record that lacks a component, unless that is optional, and a cut-off fraction. */
+  static void requireAll(Object body, byte[] json) {
+    if (body instanceof Record || body instanceof Collection || body instanceof Map) {
+      try {
+        check("", body, TREES.readTree(json));
+      } catch (IOException anotherFormat) {
+        // Spring has converted the body, so it is valid, but it is not JSON.
+      }
+    }
+  }
+
+  private static void check(String path, @Nullable Object value, JsonNode json) {
+    if (value == null) {
+      throw missing(path);
+    } else if (value instanceof Optional<?> optional) {
+      optional.ifPresent(present -> check(path, present, json));
+    } else if ((value instanceof Integer || value instanceof Long) && json.doubleValue() % 1 != 0) {
+      throw new Requests.Refusal(
+          400, "The field '" + path + "' must be a whole number, but is " + json + ".");
+    } else if (value instanceof Record && json.isObject()) {
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);
+      }
+    } else if (value instanceof Collection<?> elements && json.isArray()) {
+      int index = 0;
+      for (Object element : elements) {
+        check(path + "[" + index + "]", element, json.path(index++));
+      }
+    } else if (value instanceof Map<?, ?> map && json.isObject()) {
+      map.forEach(
+          (key, each) -> {
+            if (each != null) {
+              check(path + "[" + key + "]", each, json.path(String.valueOf(key)));
+            }
+          });
+    }
+  }
+
+  private static void checkComponent(
+      String prefix, Object record, RecordComponent component, JsonNode json) {
+    Method accessor = component.getAccessor();
+    JsonProperty renamed = accessor.getAnnotation(JsonProperty.class);
+    JsonAlias aliases = accessor.getAnnotation(JsonAlias.class);
+    String name =
+        renamed == null || renamed.value().isEmpty() ? component.getName() : renamed.value();
+    List<String> names = new ArrayList<>(List.of(name));
+    names.addAll(aliases == null ? List.of() : List.of(aliases.value()));
+    JsonNode given = json.path(name);
+    for (var fields = json.fieldNames(); fields.hasNext() && given.isMissingNode(); ) {
+      String field = fields.next();
+      // The application's mapper may spell names in another way, such as snake_case.
+      if (names.stream().anyMatch(each -> plain(each).equalsIgnoreCase(plain(field)))) {
+        given = json.path(field);
+      }
+    }
+    ReflectionUtils.makeAccessible(accessor);
+    Object value = ReflectionUtils.invokeMethod(accessor, record);
+    boolean isZero =
+        Boolean.FALSE.equals(value)
+            || (value instanceof Number number && number.doubleValue() == 0);
+    boolean isAbsent = given.isMissingNode() || given.isNull();
+    if (value != null && !(isAbsent && isZero && component.getType().isPrimitive())) {
+      check(prefix + name, value, given);
+    } else if (!accessor.isAnnotationPresent(JsonIgnore.class) && !isNullable(accessor)) {
+      throw missing(prefix + name);
+    }
+  }
+
+  private static String plain(String name) {
+    return name.replaceAll("[._-]", "");
+  }
+
+  private static boolean isNullable(Method accessor) {
+    return Stream.of(accessor.getAnnotations(), accessor.getAnnotatedReturnType().getAnnotations())
+        .flatMap(Stream::of)
+        .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
+  }
+
+  private static Requests.Refusal missing(String path) {
+    return new Requests.Refusal(400, "The field '" + path + "' is missing or null.");
+  }
+
+  /** Describes the failure of a mapper. Jackson 2 and 3 have like methods, but no common types. */
+  static String describe(Exception unreadable) {
+    Throwable cause = unreadable.getCause();
+    if (cause == null) {
+      return "The request needs a body.";
+    }
+    var path = new StringBuilder();
+    if (call(cause, "getPath") instanceof List<?> steps) {
+      for (Object step : steps) {
+        Object name = Objects.requireNonNullElse(call(step, "getPropertyName"), "");
+        name = Objects.requireNonNullElse(call(step, "getFieldName"), name);
+        String dot = path.isEmpty() ? "" : ".";
+        path.append(name.equals("") ? "[" + call(step, "getIndex") + "]" : dot + name);
+      }
+    }
+    Throwable root = NestedExceptionUtils.getMostSpecificCause(cause);
+    Object reason = call(root, "getOriginalMessage");
+    return (path.isEmpty() ? "The body" : "The field '" + path + "'")
+        + " is not valid: "
+        + (reason != null ? reason : root.getMessage());
+  }
+
+  private static @Nullable Object call(Object target, String name) {
+    Method method = ReflectionUtils.findMethod(target.getClass(), name);
+    return method == null ? null : ReflectionUtils.invokeMethod(method, target);
+  }
+}

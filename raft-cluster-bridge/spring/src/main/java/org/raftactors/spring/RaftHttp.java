@@ -1,0 +1,139 @@
+package org.raftactors.spring;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.raftactors.cluster.WebCallers;
+import org.raftactors.cluster.WebReply;
+import org.raftactors.cluster.WebRequest;
+
+/**
+ * Answers the current request of Spring MVC through a client. A controller returns the stages of
+ * these methods, and {@link WebCallers} describes their statuses, deadlines and limits.
+ *
+ * <p>The methods find the request by their thread. In a later stage, use the result of {@link
+ * #forRequest}. Functions and conditions run on the client's threads, and must not block.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+public final class RaftHttp<C, Q, R> {
+
+  private final WebCallers<C, Q, R> callers;
+  private final Supplier<WebRequest> request;
+
+  /**
+   * Makes a further bean, as for a named application. The main application already has one.
+   *
+   * @param callers the callers' side of that application's client
+   */
+  public RaftHttp(WebCallers<C, Q, R> callers) {
+    this(callers, () -> Requests.current());
+  }
+
+  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<WebRequest> request) {
+    this.callers = callers;
+    this.request = request;
+  }
+
+  /** {@return an instance that answers the current request from any thread} */
+  public RaftHttp<C, Q, R> forRequest() {
+    WebRequest current = request.get();
+    return new RaftHttp<>(callers, () -> current);
+  }
+
+  /**
+   * {@linkplain WebRequest#withIdContent Replaces} the content of the current request's id, which
+   * otherwise is its method, path, query and body.
+   *
+   * @param text everything that distinguishes two requests
+   * @return an instance that answers the current request from any thread
+   */
+  public RaftHttp<C, Q, R> withIdContent(String text) {
+    WebRequest current = request.get().withIdContent(text);
+    return new RaftHttp<>(callers, () -> current);
+  }
+
+  /**
+   * Applies a command once for the header {@code Idempotency-Key}, and answers its result with 200.
+   *
+   * @param command the command, which should have been validated
+   * @return the reply
+   */
+  public CompletionStage<WebReply> write(C command) {
+    return write(command, RaftHttp::ok);
+  }
+
+  /**
+   * Applies a command once for the header {@code Idempotency-Key}.
+   *
+   * @param command the command, which should have been validated
+   * @param ofResult answers the committed command, as with 409 if the state machine has declined it
+   * @return the reply
+   */
+  public CompletionStage<WebReply> write(C command, Function<? super R, WebReply> ofResult) {
+    return callers.write(request.get(), command, ofResult);
+  }
+
+  /**
+   * Applies a command without an id. <b>A caller's retry can apply it again.</b>
+   *
+   * @param command a command whose repetition does no harm, even after a later command
+   * @param ofResult answers the committed command
+   * @return the reply
+   */
+  public CompletionStage<WebReply> writeRepeatable(
+      C command, Function<? super R, WebReply> ofResult) {
+    return callers.writeRepeatable(request.get(), command, ofResult);
+  }
+
+  /**
+   * Reads linearizably, and answers the result with 200.
+   *
+   * @param query the query
+   * @return the reply
+   */
+  public CompletionStage<WebReply> read(Q query) {
+    return read(query, RaftHttp::ok);
+  }
+
+  /**
+   * Reads linearizably.
+   *
+   * @param query the query
+   * @param ofResult answers the result, as with 404 if it says that there is none
+   * @return the reply
+   */
+  public CompletionStage<WebReply> read(Q query, Function<? super R, WebReply> ofResult) {
+    return callers.read(request.get(), query, ofResult);
+  }
+
+  /**
+   * Waits until a result meets a condition. When the time is over or the application begins to
+   * stop, the caller gets 504, and should ask again.
+   *
+   * @param query the query
+   * @param condition tests each result
+   * @param longest the longest wait, which Spring's asynchronous timeout can shorten
+   * @param ofResult answers the result that has met the condition
+   * @return the reply
+   */
+  public CompletionStage<WebReply> readWhen(
+      Q query,
+      Predicate<? super R> condition,
+      Duration longest,
+      Function<? super R, WebReply> ofResult) {
+    return callers.readWhen(request.get(), query, condition, longest, ofResult);
+  }
+
+  void endWaits() {
+    callers.endWaits();
+  }
+
+  static WebReply ok(Object result) {
+    return WebReply.of(200, result);
+  }
+}

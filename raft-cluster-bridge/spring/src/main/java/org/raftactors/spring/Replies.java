@@ -1,0 +1,114 @@
+package org.raftactors.spring;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.RequestIdReusedException;
+import org.raftactors.cluster.WebReply;
+import org.springframework.core.MethodParameter;
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageNotReadableException;
+import org.springframework.web.context.request.NativeWebRequest;
+import org.springframework.web.context.request.async.AsyncRequestTimeoutException;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.method.support.AsyncHandlerMethodReturnValueHandler;
+import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
+import org.springframework.web.method.support.ModelAndViewContainer;
+import org.springframework.web.servlet.HandlerExceptionResolver;
+import org.springframework.web.servlet.ModelAndView;
+
+/** Sends the replies and outcomes that controllers return, and the failures that concern a node. */
+final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExceptionResolver {
+
+  private static final String TEXT = "text/plain;charset=UTF-8";
+
+  private final Supplier<HandlerMethodReturnValueHandler> entities;
+
+  /** Takes Spring's handler of a {@link ResponseEntity}, which uses the application's mapper. */
+  Replies(Supplier<HandlerMethodReturnValueHandler> entities) {
+    this.entities = entities;
+  }
+
+  @Override
+  public boolean supportsReturnType(MethodParameter type) {
+    Class<?> returned = type.getParameterType();
+    return returned == WebReply.class
+        || ProposalResult.class.isAssignableFrom(returned)
+        || ReadResult.class.isAssignableFrom(returned);
+  }
+
+  /** Only this answer puts a handler before Spring's own, which would send any value with 200. */
+  @Override
+  public boolean isAsyncReturnValue(@Nullable Object value, MethodParameter type) {
+    return value != null && supportsReturnType(type);
+  }
+
+  @Override
+  public void handleReturnValue(
+      @Nullable Object value,
+      MethodParameter type,
+      ModelAndViewContainer container,
+      NativeWebRequest request)
+      throws Exception {
+    WebReply reply;
+    if (value instanceof ProposalResult<?> write) {
+      reply = WebReply.ofWrite(write, RaftHttp::ok);
+    } else if (value instanceof ReadResult<?> read) {
+      reply = WebReply.ofRead(read, RaftHttp::ok);
+    } else {
+      reply = (WebReply) Objects.requireNonNull(value, "the controller has returned no reply");
+    }
+    var entity = ResponseEntity.status(reply.status());
+    reply.headers().forEach(entity::header);
+    // With a type, Spring does not negotiate, and so never answers an applied write with 406.
+    if (reply.headers().keySet().stream().noneMatch("Content-Type"::equalsIgnoreCase)) {
+      entity.header("Content-Type", reply.body() instanceof String ? TEXT : "application/json");
+    }
+    entities.get().handleReturnValue(entity.body(reply.body()), type, container, request);
+  }
+
+  @Override
+  public @Nullable ModelAndView resolveException(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      @Nullable Object handler,
+      Exception failure) {
+    boolean isOfNode =
+        request.getAttribute(Requests.REQUEST) != null
+            || (handler instanceof HandlerMethod method
+                && BodyAdvice.isOfNode(method.getBeanType()));
+    if (failure instanceof Requests.Refusal refusal) {
+      return send(response, refusal.status, refusal.getMessage());
+    } else if (failure instanceof RequestIdReusedException) {
+      return send(response, 422, "This " + Requests.ID + " was used for another request.");
+    } else if (isOfNode && failure instanceof HttpMessageNotReadableException) {
+      return send(response, 400, JsonFields.describe(failure));
+    } else if (isOfNode && failure instanceof AsyncRequestTimeoutException) {
+      // Spring would answer 503, although a write may still be applied.
+      return send(response, 504, "Unknown: there is no outcome yet. Retry with the same id.");
+    }
+    return null;
+  }
+
+  private static @Nullable ModelAndView send(
+      HttpServletResponse response, int status, @Nullable String text) {
+    if (response.isCommitted()) {
+      return null;
+    }
+    response.setStatus(status);
+    response.setContentType(TEXT);
+    try {
+      response.getOutputStream().write(String.valueOf(text).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new ModelAndView();
+  }
+}

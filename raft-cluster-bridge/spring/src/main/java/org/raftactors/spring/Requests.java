@@ -1,0 +1,115 @@
+package org.raftactors.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.WebRequest;
+import org.springframework.http.server.ServletServerHttpRequest;
+import org.springframework.web.context.request.NativeWebRequest;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.context.request.async.DeferredResult;
+import org.springframework.web.context.request.async.DeferredResultProcessingInterceptor;
+import org.springframework.web.context.request.async.WebAsyncUtils;
+import org.springframework.web.servlet.support.RequestContextUtils;
+import org.springframework.web.util.UriUtils;
+
+/** Turns a servlet's request into a {@link WebRequest}. That and the body are its attributes. */
+final class Requests {
+
+  static final String ID = "Idempotency-Key";
+  static final String BODY = Requests.class.getName() + ".body";
+  static final String REQUEST = Requests.class.getName() + ".request";
+
+  /** Ends a request before anything is proposed. */
+  static final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+
+    Refusal(int status, String reason) {
+      super(reason);
+      this.status = status;
+    }
+  }
+
+  private Requests() {}
+
+  static @Nullable HttpServletRequest servlet() {
+    return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+        ? current.getRequest()
+        : null;
+  }
+
+  static WebRequest current() {
+    HttpServletRequest servlet = servlet();
+    if (servlet == null) {
+      throw new IllegalStateException(
+          "This thread has no request of Spring MVC. Call RaftHttp.forRequest() in the controller's"
+              + " method and use its result in later stages, or use the RaftClient");
+    }
+    if (servlet.getAttribute(REQUEST) instanceof WebRequest known) {
+      return known;
+    }
+    // The server reuses its request after the answer, so later steps must not read from it.
+    Map<String, String> headers = new HashMap<>();
+    for (String name : List.of(ID, "Request-Timeout-Ms")) {
+      headers.put(name, servlet.getHeader(name));
+    }
+    var request =
+        new WebRequest(
+            servlet.getMethod(),
+            UriUtils.decode(servlet.getRequestURI(), UTF_8),
+            Objects.requireNonNullElse(servlet.getQueryString(), ""),
+            servlet.getHeader(ID) == null ? new byte[0] : body(servlet),
+            headers::get);
+    servlet.setAttribute(REQUEST, request);
+    WebAsyncUtils.getAsyncManager(servlet)
+        .registerDeferredResultInterceptor(
+            REQUEST,
+            new DeferredResultProcessingInterceptor() {
+              @Override
+              public <T> void afterCompletion(NativeWebRequest ended, DeferredResult<T> result) {
+                request.abandon();
+              }
+            });
+    return request;
+  }
+
+  /** Returns the body as it was sent, or the fields of a form. It is never incomplete. */
+  private static byte[] body(HttpServletRequest servlet) {
+    var context = Objects.requireNonNull(RequestContextUtils.findWebApplicationContext(servlet));
+    BodyAdvice bodies = context.getBean(BodyAdvice.class);
+    if (servlet.getAttribute(BODY) instanceof byte[] kept) {
+      return bodies.bounded(kept);
+    }
+    String type = Objects.toString(servlet.getContentType(), "").toLowerCase(Locale.ROOT);
+    if (type.startsWith("multipart/")) {
+      throw new Refusal(415, "A request with the header " + ID + " cannot have several parts.");
+    }
+    try {
+      InputStream rest = new ServletServerHttpRequest(servlet).getBody();
+      boolean isSent =
+          servlet.getContentLengthLong() > 0 || servlet.getHeader("Transfer-Encoding") != null;
+      boolean isForm = type.startsWith("application/x-www-form-urlencoded");
+      boolean wasRead = isSent && !isForm && servlet.getInputStream().isFinished();
+      byte[] body = bodies.bounded(bodies.read(rest));
+      if (wasRead || (!isForm && body.length < servlet.getContentLengthLong())) {
+        throw new IllegalStateException(
+            "The body has been read, so RaftHttp cannot tell a retry from another request. Take the"
+                + " body as a parameter with @RequestBody");
+      }
+      return body;
+    } catch (IOException e) {
+      throw new Refusal(400, "The body could not be read: " + e);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package org.raftactors.spring;
+
+import java.util.function.Supplier;
+import org.raftactors.cluster.storage.PassingFailure;
+import org.springframework.boot.ExitCodeGenerator;
+
+/**
+ * Tells Spring Boot the exit code of a node that cannot start. The exception carries the code
+ * itself, because Spring asks no bean for it if the context has failed during its creation.
+ */
+final class StartFailure extends RuntimeException implements ExitCodeGenerator {
+
+  private static final long serialVersionUID = 1L;
+
+  private final boolean mayPass;
+
+  StartFailure(Throwable cause, boolean mayPass) {
+    super("The node cannot start: " + cause.getMessage(), cause);
+    this.mayPass = mayPass;
+  }
+
+  /** Runs a step of the start. Pekko also throws checked exceptions that it does not declare. */
+  static <T> T during(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (Exception e) {
+      throw new StartFailure(e, PassingFailure.isIn(e));
+    }
+  }
+
+  @Override
+  public int getExitCode() {
+    return mayPass ? 75 : 78;
+  }
+}

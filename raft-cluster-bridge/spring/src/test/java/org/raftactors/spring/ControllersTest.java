@@ -1,0 +1,163 @@
+package org.raftactors.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ApplicationContext;
+
+@Tag("long")
+@RaftTest(
+    classes = Tally.class,
+    properties = {
+      "server.address=127.0.0.1",
+      "raft-actors.node.partitions=1",
+      "raft-actors.spring.max-body-bytes=1 KiB",
+      // The only replica is always the leader, so no outcome below depends on this time.
+      "raft-actors.node.client.deadline=3m",
+      "raft-actors.node.client.exactly-once.deadline=3m"
+    })
+class ControllersTest {
+
+  private static final String ID = "Idempotency-Key";
+  private static final String[] FORM = {
+    ID, "1", "Content-Type", "application/x-www-form-urlencoded"
+  };
+
+  private final ApplicationContext context;
+
+  @Autowired
+  ControllersTest(ApplicationContext context) {
+    this.context = context;
+  }
+
+  private String answer(String path, @Nullable String body, String... headers) {
+    return Tally.answer(context, path, body, headers);
+  }
+
+  private static String add(String name, int by) {
+    return "{\"name\":\"%s\",\"by\":%s}".formatted(name, by);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"add", "indirect"})
+  void retry_getsTheFirstAnswer_unlessItsTargetOrBodyDiffers(String name) {
+    String path = "/" + name;
+    assertThat(answer(path, add(name, 2), ID, "1")).isEqualTo("200 {\"sum\":2}");
+    assertThat(answer(path, add(name, 2), ID, "1")).isEqualTo("200 {\"sum\":2}");
+    assertThat(answer(path, add(name, 4), ID, "1")).startsWith("422 ");
+    assertThat(answer(path + "?a", add(name, 2), ID, "1")).startsWith("422 ");
+    assertThat(answer(path, add(name, 2))).startsWith("400 ").contains(ID);
+    assertThat(answer("/sums/" + name, null)).isEqualTo("200 {\"sum\":2}");
+  }
+
+  @Test
+  void idContent_coversFormsAndUnreadBodies() {
+    var first = Tally.send(context, "/form", "name=form&by=1", FORM).join();
+    assertThat(first.statusCode() + " " + first.body()).isEqualTo("201 é1");
+    assertThat(first.headers().firstValue("Location")).contains("/x");
+    assertThat(answer("/form", "name=form&by=1", FORM)).isEqualTo("201 é1");
+    assertThat(answer("/form", "name=form&by=2", FORM)).startsWith("422 ");
+    assertThat(answer("/unread", "a", ID, "1")).startsWith("200 ");
+    assertThat(answer("/unread", "b", ID, "1")).startsWith("422 ");
+  }
+
+  @Test
+  void write_isNotProposed_ifItsBodyCannotBeKept() {
+    assertThat(answer("/stream", "a", ID, "1")).startsWith("500 ");
+    assertThat(answer("/sums/stream", null)).isEqualTo("200 {\"sum\":0}");
+    String part = "--b\r\nContent-Disposition: form-data; name=a\r\n\r\nx\r\n--b--\r\n";
+    assertThat(answer("/unread", part, ID, "2", "Content-Type", "multipart/form-data; boundary=b"))
+        .startsWith("415 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/add", "/indirect", "/unread"})
+  void largeBody_gets413(String path) {
+    assertThat(answer(path, add("x".repeat(2000), 1), ID, "large"))
+        .startsWith("413 ")
+        .contains("1024 bytes", "max-body-bytes");
+  }
+
+  @Test
+  void otherControllers_workAsBefore() {
+    assertThat(answer("/other", add("x".repeat(2000), 1), ID, "1")).isEqualTo("200 length 2000");
+    assertThat(answer("/other", "{\"by\":1}")).isEqualTo("200 length 4");
+    assertThat(answer("/other", "{")).startsWith("400 {");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          /add    | {"by":1}                                  | field 'name'
+          /add    | {"name":null,"by":1}                      | field 'name'
+          /add    | {"name":"a"}                              | field 'by'
+          /add    | {"name":"a","by":null}                    | field 'by'
+          /add    | {"name":"a","by":"many"}                  | field 'by'
+          /add    | {"name":"a","by":99999999999}             | field 'by'
+          /add    | {"name":"a","by":19.99}                   | field 'by' must be a whole number
+          /add    | {"name":                                  | is not valid
+          /add    | ~~                                        | needs a body
+          /add    | null                                      | needs a body
+          /bare   | {"by":1}                                  | field 'name'
+          /orders | {}                                        | field 'lines'
+          /orders | {"lines":[null]}                          | field 'lines[0]'
+          /orders | {"lines":[{"count":1}]}                   | field 'lines[0].sku'
+          /orders | {"lines":[{"sku":"a"}]}                   | field 'lines[0].count'
+          /orders | {"lines":[{"sku":"a","count":-1}]}        | must not be negative
+          """)
+  void badJson_gets400WithTheField(String path, String json, String text) {
+    assertThat(answer(path, json, ID, "bad")).startsWith("400 ").contains(text);
+  }
+
+  @Test
+  void zeroAndOptionalFields_areAccepted() {
+    assertThat(answer("/orders", "{\"lines\":[{\"sku\":\"a\",\"count\":0}]}"))
+        .isEqualTo("200 lines 1");
+  }
+
+  @Test
+  void appliedWrite_isAnswered_despiteItsAcceptHeader() {
+    assertThat(answer("/add", add("accept", 1), ID, "1", "Accept", "text/html"))
+        .isEqualTo("200 {\"sum\":1}");
+  }
+
+  @Test
+  void bareOutcomes_getTheirStatuses() {
+    assertThat(answer("/bare", add("bare", 1))).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/bare", add("bare", 2))).startsWith("422 ");
+    assertThat(answer("/bare/bare", null)).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/joined", add("bare", 1))).isEqualTo("200 {\"sum\":2}");
+    // The state machine divides by zero.
+    assertThat(answer("/bare", add("throws", 0))).startsWith("503 ");
+    assertThat(answer("/joined", add("throws", 0))).startsWith("503 ");
+  }
+
+  @Test
+  void laterStage_answersTheSameRequest() {
+    assertThat(answer("/twice", add("twice", 1), ID, "1")).isEqualTo("200 {\"sum\":2}");
+    assertThatThrownBy(() -> context.getBean(Tally.Routes.class).read("a"))
+        .hasMessageContaining("forRequest()");
+  }
+
+  @Test
+  void callersTimeout_shortensAWait() {
+    assertThat(answer("/wait", null, "Request-Timeout-Ms", "50")).matches("(?s)50[34] .*");
+    assertThat(answer("/wait", null, "Request-Timeout-Ms", "0")).startsWith("400 ");
+  }
+
+  @Test
+  void meters_areInSpringsRegistry() {
+    assertThat(context.getBean(MeterRegistry.class).getMeters())
+        .anyMatch(meter -> "n1".equals(meter.getId().getTag("node")));
+  }
+}

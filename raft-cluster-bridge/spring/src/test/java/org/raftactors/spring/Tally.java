@@ -1,0 +1,190 @@
+package org.raftactors.spring;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
+import org.raftactors.ReadLevel;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.WebReply;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.StateStore;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The application of the tests, which compiles with both versions of Spring Boot. */
+@Configuration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+@Import({Tally.Routes.class, Tally.OtherRoutes.class})
+class Tally {
+
+  record Add(String name, int by) {}
+
+  record Sum(long sum) {}
+
+  record Line(@JsonProperty("sku") String article, int count) {
+    Line {
+      if (count < 0) {
+        throw new IllegalArgumentException("the count must not be negative");
+      }
+    }
+  }
+
+  record Order(List<Line> lines, @Nullable String note, Optional<String> coupon) {}
+
+  static final Codecs<Add, String, Sum> CODECS =
+      Codecs.of(Add.class, String.class, Sum.class).withKeys(Add::name, name -> name);
+
+  /** Gets a permit whenever a wait has seen a result. */
+  static final Semaphore WAITING = new Semaphore(0);
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  static final class Machine implements DiskMachine<Add, String, Sum> {
+    @Override
+    public Sum apply(ApplyContext context, Add add, DiskState state) {
+      long sum = query(add.name(), state).sum() + 100 / (100 / add.by());
+      state.of(add.name()).put("sum", Long.class, sum);
+      return new Sum(sum);
+    }
+
+    @Override
+    public Sum query(String name, DiskState state) {
+      return new Sum(state.of(name).get("sum", Long.class).orElse(0L));
+    }
+  }
+
+  @Bean
+  RaftApplication<Add, String, Sum> application(StateStore store) {
+    return RaftApplication.of(CODECS, store.recording(new Machine()));
+  }
+
+  @RestController
+  record Routes(RaftHttp<Add, String, Sum> raft, RaftClient<Add, String, Sum> client) {
+    @PostMapping("/add")
+    Object add(@RequestBody Add add) {
+      return raft.write(add);
+    }
+
+    @PostMapping("/orders")
+    String order(@RequestBody Order order) {
+      return "lines " + order.lines().size();
+    }
+
+    @PostMapping("/form")
+    Object form(@RequestParam("name") String name, @RequestParam("by") int by) {
+      return raft.write(
+          new Add(name, by), sum -> WebReply.of(201, "é" + sum.sum()).withHeader("Location", "/x"));
+    }
+
+    @PostMapping("/unread")
+    Object unread() {
+      return raft.write(new Add("unread", 1));
+    }
+
+    @PostMapping("/stream")
+    Object stream(HttpServletRequest request) throws IOException {
+      return raft.write(new Add("stream", request.getInputStream().readAllBytes().length));
+    }
+
+    @PostMapping("/twice")
+    Object twice(@RequestBody Add add) {
+      var steps = raft.forRequest();
+      return steps.writeRepeatable(add, RaftHttp::ok).thenComposeAsync(first -> steps.write(add));
+    }
+
+    @GetMapping("/sums/{name}")
+    Object read(@PathVariable("name") String name) {
+      return raft.read(name);
+    }
+
+    @GetMapping("/wait")
+    Object waitForEver() {
+      return raft.readWhen(
+          "nobody",
+          sum -> {
+            WAITING.release();
+            return false;
+          },
+          Duration.ofMinutes(10),
+          RaftHttp::ok);
+    }
+
+    @PostMapping("/bare")
+    Object bare(@RequestBody Add add) {
+      return client.proposeOnce(add, RequestId.of("bare", "add " + add.by()));
+    }
+
+    @PostMapping("/joined")
+    Object joined(@RequestBody Add add) {
+      return client.propose(add).toCompletableFuture().join();
+    }
+
+    @GetMapping("/bare/{name}")
+    Object bareRead(@PathVariable("name") String name) {
+      return client.read(name, ReadLevel.LINEARIZABLE);
+    }
+  }
+
+  /** Has no field of the node's types. */
+  @RestController
+  record OtherRoutes(Routes service) {
+    @PostMapping("/other")
+    String other(@RequestBody Add add) {
+      return "length " + String.valueOf(add.name()).length();
+    }
+
+    @PostMapping("/indirect")
+    Object indirect(@RequestBody Add add) {
+      return service.add(add);
+    }
+  }
+
+  /** Posts JSON, or gets without a body. The headers are pairs of names and values. */
+  static CompletableFuture<HttpResponse<String>> send(
+      ApplicationContext context, String path, @Nullable String body, String... headers) {
+    String port = context.getEnvironment().getRequiredProperty("local.server.port");
+    var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    if (body != null) {
+      request
+          .POST(HttpRequest.BodyPublishers.ofString(body))
+          .header("Content-Type", "application/json");
+    }
+    for (int i = 0; i < headers.length; i += 2) {
+      request.setHeader(headers[i], headers[i + 1]);
+    }
+    request.timeout(Duration.ofMinutes(3));
+    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  /** Returns the status and the body. */
+  static String answer(
+      ApplicationContext context, String path, @Nullable String body, String... headers) {
+    var response = send(context, path, body, headers).join();
+    return response.statusCode() + " " + response.body();
+  }
+}
