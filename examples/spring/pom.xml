@@ -11,16 +11,12 @@
 
   <artifactId>raft-actors-example-spring</artifactId>
   <name>Raft Actors example with Spring Boot</name>
-  <description>A node in a Spring Boot application, which owns the shutdown.</description>
+  <description>A service that uses the starter for Spring Boot.</description>
 
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
-      <artifactId>raft-cluster-bridge</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.raftactors</groupId>
-      <artifactId>raft-cluster-state</artifactId>
+      <artifactId>raft-cluster-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -185,7 +185,10 @@ class ReadmeTest {
         .contains(artifact("logback-classic", "logback"))
         .contains(artifact("junit-jupiter", "junit"))
         .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
+    assertThat(Files.readString(MANUAL.resolve("spring.md")))
+        .contains(artifact("spring-boot-starter-parent", "spring-boot.highest"));
     assertThat(Files.readString(MANUAL.resolve("dependencies.md")))
+        .contains(versionOf("spring-boot") + " and " + versionOf("spring-boot.highest"))
         .contains("<version>" + versionOf("jackson") + "</version>");
   }
 

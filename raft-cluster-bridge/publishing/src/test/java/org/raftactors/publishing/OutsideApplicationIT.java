@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
@@ -28,8 +30,9 @@ import org.raftactors.testkit.ports.FreePorts;
  * read, and downloads the rest.
  *
  * <p>The test builds the first service and the actors from the text of {@code first-service.md} and
- * {@code actors.md}. It also runs {@code raft-cluster-bridge/publishing/src/outside} with the
- * lowest and the highest versions that the root {@code pom.xml} names, and on JDK 25.
+ * {@code actors.md}, and a service with Spring Boot from {@code spring.md}. It also runs {@code
+ * raft-cluster-bridge/publishing/src/outside} with the lowest and the highest versions that the
+ * root {@code pom.xml} names, and on JDK 25.
  */
 @Tag("release")
 @Tag("publishing")
@@ -104,6 +107,62 @@ class OutsideApplicationIT {
         .doesNotContain("at org.raftactors.testkit.");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-boot.version", "spring-boot.highest.version"})
+  void springPage_servesThroughAKillAndARollingRestart(String boot) throws Exception {
+    String sources = "src/main/java/com/example/";
+    copySpringPom(property(boot), "raft-cluster-admin");
+    copyFromPage(
+        "spring.md",
+        sources + "Stock.java",
+        sources + "StockService.java",
+        "src/main/resources/application.yml",
+        "src/test/java/com/example/StockServiceTest.java");
+    assertThat(maven("package", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+
+    try (var cluster = new StockCluster(application)) {
+      cluster.start(1);
+      cluster.awaitReadiness(1, 503);
+      cluster.start(2);
+      cluster.start(3);
+      cluster.beginWrites();
+      cluster.awaitMoreWrites();
+      cluster.awaitReadiness(1, 200);
+      cluster.kill(1);
+      cluster.awaitMoreWrites();
+      cluster.start(1);
+      for (int node = 1; node <= 3; node++) {
+        List.of(1, 2, 3).forEach(each -> cluster.awaitReadiness(each, 200));
+        cluster.stop(node);
+        cluster.awaitMoreWrites();
+        cluster.start(node);
+      }
+      cluster.awaitReadiness(3, 200);
+      cluster.endWrites();
+      assertThat(raftAdmin(cluster.adminPort(3), "nodes")).contains("n1", "n2", "n3");
+
+      cluster.kill(1);
+      cluster.kill(2);
+      cluster.awaitReadiness(3, 503);
+    }
+  }
+
+  /** The gate runs the starter's tests with the other version. */
+  @Test
+  void springStarterAndExample_passTheirTests_withTheHighestBoot() throws Exception {
+    copySpringPom(property("spring-boot.highest.version"), "raft-cluster-metrics");
+    copyFolder(PROJECT.resolve("examples/spring"), "src");
+    String options = "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    assertThat(maven("package", options)).containsPattern("Tests run: [1-9].* Skipped: 0");
+
+    // The example's settings would apply to the starter's tests.
+    Files.move(application.resolve("src"), application.resolve("example-src"));
+    Files.move(application.resolve("target"), application.resolve("example-target"));
+    copyFolder(PROJECT.resolve("raft-cluster-bridge/spring"), "src/test");
+    assertThat(maven("test", options)).containsPattern("Tests run: [1-9].* Skipped: 0");
+  }
+
   @Test
   void application_runsAStateMachineButIsRefusedTheJournal_withTheLowestPekko() throws Exception {
     String classPath = build("-Ppekko-bom", "-Dpekko.version=" + LOWEST_PEKKO);
@@ -167,9 +226,39 @@ class OutsideApplicationIT {
     }
   }
 
+  /** Saves the pom of {@code spring.md}, with a version of Spring Boot and a further artifact. */
+  private void copySpringPom(String boot, String artifact) throws IOException {
+    copyFromPage("spring.md", "pom.xml");
+    Path pom = application.resolve("pom.xml");
+    Files.writeString(
+        pom,
+        Files.readString(pom)
+            .replace(property("spring-boot.highest.version"), boot)
+            .replaceFirst("(.*)raft-cluster-spring-boot-starter(.*\n)", "$0$1" + artifact + "$2"));
+  }
+
+  /** Runs the command line from Spring Boot's jar, as {@code spring.md} does. */
+  private String raftAdmin(int port, String command) throws Exception {
+    List<String> line =
+        List.of(
+            Programs.JDK.resolve("bin/java").toString(),
+            "-cp",
+            "target/stock-1.jar",
+            "-Dloader.main=org.raftactors.admin.cli.AdminTool",
+            "org.springframework.boot.loader.launch.PropertiesLauncher",
+            command);
+    return Programs.run(application, Map.of("RAFT_NODES", "http://127.0.0.1:" + port), line)
+        .succeeded();
+  }
+
   private void copyProject(Path project) throws IOException {
     Files.copy(project.resolve("pom.xml"), application.resolve("pom.xml"));
-    try (Stream<Path> files = Files.walk(project.resolve("src"))) {
+    copyFolder(project, "src");
+  }
+
+  private void copyFolder(Path project, String folder) throws IOException {
+    Files.createDirectories(application.resolve(folder).getParent());
+    try (Stream<Path> files = Files.walk(project.resolve(folder))) {
       for (Path file : files.toList()) {
         Files.copy(file, application.resolve(project.relativize(file)));
       }

@@ -1,4 +1,4 @@
-/** A node in a Spring Boot application, which owns the shutdown. */
+/** A service that uses the starter for Spring Boot. */
 @NullMarked
 package org.raftactors.examples.spring;
 
