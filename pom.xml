@@ -24,6 +24,7 @@
     <module>raft-cluster-bridge/simulation</module>
     <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
+    <module>raft-cluster-bridge/http</module>
     <module>raft-cluster-bridge/metrics</module>
     <module>raft-cluster-bridge/persistence</module>
     <module>raft-cluster-bridge/s3</module>
@@ -88,6 +89,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
+    <vertx.version>5.2.3</vertx.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -186,6 +188,11 @@
       </dependency>
       <dependency>
         <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-metrics</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -251,8 +258,15 @@
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
-        <artifactId>netty-codec-http</artifactId>
+        <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>
@@ -638,6 +652,7 @@
               <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/work/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/http/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/journal/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/journal/query/javadsl/*.java</sourceFileInclude>

@@ -47,6 +47,10 @@
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-metrics</artifactId>
     </dependency>
     <dependency>

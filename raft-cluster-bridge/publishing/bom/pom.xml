@@ -49,6 +49,11 @@
       </dependency>
       <dependency>
         <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-metrics</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -48,6 +48,7 @@
       <id>all-artifacts</id>
       <dependencies>
         <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-admin</artifactId></dependency>
+        <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-http</artifactId></dependency>
         <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-metrics</artifactId></dependency>
         <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-s3</artifactId></dependency>
       </dependencies>

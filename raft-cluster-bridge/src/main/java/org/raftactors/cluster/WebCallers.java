@@ -184,6 +184,7 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
           }
           var wait = client.readWhen(query, condition, within).toCompletableFuture();
           var unusedIfGone = request.abandoned().thenRun(() -> reply.complete(NO_OUTCOME));
+          var unusedAtStop = request.waitsEnded().thenRun(() -> reply.complete(WAIT_ENDED));
           var unused = reply.thenRun(() -> wait.cancel(false));
           return wait.thenApply(outcome -> WebReply.ofRead(outcome, ofResult));
         });

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One HTTP request, as any server passes it to {@link WebCallers}. A retry is recognized by its
  * header {@code Idempotency-Key}, and must have the same method, path, query and body.
  */
-public final class WebRequest {
+public class WebRequest {
 
   /** No text in UTF-8 has this byte. */
   private static final int SEPARATOR = 0xFF;
@@ -22,6 +22,7 @@ public final class WebRequest {
   private final byte[] body;
   private final Function<String, @Nullable String> headers;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
+  private final CompletableFuture<Void> waitsEnded = new CompletableFuture<>();
   private volatile @Nullable String content;
   private @Nullable Long firstUse;
 
@@ -72,6 +73,11 @@ public final class WebRequest {
     abandoned.complete(null);
   }
 
+  /** Tells that the server stops. If this request waits, now or later, it is told to ask again. */
+  public void endWaits() {
+    waitsEnded.complete(null);
+  }
+
   /** {@return the method and the path, such as {@code GET /alice}} */
   @Override
   public String toString() {
@@ -80,6 +86,10 @@ public final class WebRequest {
 
   CompletableFuture<Void> abandoned() {
     return abandoned;
+  }
+
+  CompletableFuture<Void> waitsEnded() {
+    return waitsEnded;
   }
 
   /** All steps of one request share its timeout, which counts from the first step. */

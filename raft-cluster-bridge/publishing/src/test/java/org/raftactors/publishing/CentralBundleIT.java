@@ -47,6 +47,7 @@ class CentralBundleIT {
           "raft-cluster-state",
           "raft-cluster-testkit",
           "raft-cluster-admin",
+          "raft-cluster-http",
           "raft-cluster-metrics",
           "raft-cluster-persistence",
           "raft-cluster-s3",

@@ -1,0 +1,108 @@
+package org.raftactors.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.WebRequest;
+
+/**
+ * A request that has arrived in full, as a handler of {@link WebRoutes} gets it. If the caller's
+ * input is bad, a method throws an exception that the routes answer with 400, so do not catch it.
+ */
+public final class WebCall extends WebRequest {
+
+  private static final Pattern ORIGIN = Pattern.compile("^https?://[^/]*");
+  private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
+  private static final Pattern ESCAPED_SLASH = Pattern.compile("%2[Ff]");
+  private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
+
+  @SuppressWarnings("serial")
+  static final class BadRequestException extends RuntimeException {
+    final String reason;
+
+    BadRequestException(String reason) {
+      super(reason, null, false, false);
+      this.reason = reason;
+    }
+  }
+
+  /** The method with a blank, and then the parts of the path. Empty if the path is invalid. */
+  final List<String> segments;
+
+  /** The name of each segment in the route. */
+  volatile List<String> names = List.of();
+
+  private final String query;
+  private final byte[] body;
+
+  private WebCall(
+      String method,
+      String path,
+      boolean valid,
+      String query,
+      Function<String, @Nullable String> headers,
+      byte[] body) {
+    super(method, path, query, body, headers);
+    this.segments = valid ? List.of((method + " " + path).split("/", -1)) : List.of();
+    this.query = query;
+    this.body = body;
+  }
+
+  static WebCall of(
+      String method, String target, Function<String, @Nullable String> headers, byte[] body) {
+    var parts = new QueryStringDecoder(ORIGIN.matcher(target).replaceFirst(""));
+    String raw = parts.rawPath();
+    boolean valid = !BAD_ESCAPE.matcher(raw).find() && !ESCAPED_SLASH.matcher(raw).find();
+    valid = valid && parts.path().indexOf(NOT_UTF_8) < 0; // Different keys would become equal.
+    return new WebCall(method, valid ? parts.path() : raw, valid, parts.rawQuery(), headers, body);
+  }
+
+  /**
+   * {@return the decoded value of a parameter in the path}
+   *
+   * @param name the name that stands in the route's braces
+   */
+  public String path(String name) {
+    if (!names.contains(name)) {
+      throw new IllegalArgumentException("the route of '" + this + "' has no {" + name + "}");
+    }
+    return segments.get(names.indexOf(name));
+  }
+
+  /**
+   * {@return the first decoded value of a parameter in the query}
+   *
+   * @param name the name of the parameter
+   */
+  public Optional<String> query(String name) {
+    if (BAD_ESCAPE.matcher(query).find()) {
+      throw new BadRequestException("The query '" + query + "' needs two hex digits after each %.");
+    }
+    var all = new QueryStringDecoder(query, UTF_8, false, Integer.MAX_VALUE, true).parameters();
+    return all.getOrDefault(name, List.of()).stream().findFirst();
+  }
+
+  /** {@return a copy of the body, which may be empty} */
+  public byte[] body() {
+    return body.clone();
+  }
+
+  /**
+   * Reads the body as JSON. Only a component of the type {@code Optional} may be missing or null.
+   * An unknown or repeated field and a value of another type are refused, too. To validate further,
+   * throw an {@code IllegalArgumentException} in the record's constructor. The caller then gets its
+   * message.
+   *
+   * @param type usually a record that only the web uses
+   * @param <T> that type
+   * @return the value
+   */
+  public <T> T json(Class<T> type) {
+    return WebJson.read(body, type);
+  }
+}
