@@ -205,6 +205,7 @@
                 <resource>
                   <directory>wallet/src/main/resources</directory>
                   <includes>
+                    <include>training.conf</include>
                     <include>wallet.conf</include>
                   </includes>
                 </resource>

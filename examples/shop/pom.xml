@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-metrics</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -79,12 +83,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The tests of the manifests also build the starter project, whose HTTP server needs this. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

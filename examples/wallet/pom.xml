@@ -40,9 +40,9 @@
     </dependency>
     <!-- The HTTP server for callers. -->
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-      <version>4.2.22.Final</version>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-http</artifactId>
+      <version>${raft.version}</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

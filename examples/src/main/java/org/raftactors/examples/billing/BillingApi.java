@@ -35,7 +35,7 @@ import org.raftactors.examples.billing.Protocol.Result;
 import org.raftactors.examples.billing.Protocol.Standing;
 import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscribe;
-import org.raftactors.examples.wallet.WalletApi.Reply;
+import org.raftactors.examples.billing.provider.HttpServer.Reply;
 
 /** Turns HTTP requests into commands and queries. A caller may repeat every request. */
 record BillingApi(RaftClient<Command, Query, Result> client) {

@@ -11,10 +11,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.FailedMain;
-import org.raftactors.examples.wallet.HttpServer;
+import org.raftactors.examples.billing.provider.HttpServer;
 import org.raftactors.state.StateStore;
 
-/** Runs one node of the billing service, with the HTTP server of the wallet. */
+/** Runs one node of the billing service. */
 public final class BillingService {
 
   private BillingService() {}

@@ -28,10 +28,10 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.billing.Protocol.Charge;
 import org.raftactors.examples.billing.Protocol.Outcome;
 import org.raftactors.examples.billing.Protocol.Settle;
+import org.raftactors.examples.billing.provider.HttpServer.Reply;
 import org.raftactors.examples.billing.provider.Provider;
 import org.raftactors.examples.billing.provider.Provider.Mode;
 import org.raftactors.examples.billing.provider.Records;
-import org.raftactors.examples.wallet.WalletApi.Reply;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 

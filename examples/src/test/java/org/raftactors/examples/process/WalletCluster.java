@@ -30,15 +30,9 @@ import org.raftactors.testkit.ports.FreePorts;
 final class WalletCluster
     implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
-  /**
-   * Tests strike a leader that they have looked up, so leaders are not moved for balance. A
-   * rehearsal would only make each restart longer.
-   */
+  /** Tests strike a leader that they have looked up, so leaders are not moved for balance. */
   private static final List<String> SETTINGS =
-      List.of(
-          "raft-actors.node.partitions=2",
-          "raft-actors.leader-balancing.enabled=off",
-          "rehearsal-time=0s");
+      List.of("raft-actors.node.partitions=2", "raft-actors.leader-balancing.enabled=off");
 
   final NodeClient client = new NodeClient();
   private final HttpClient operator = HttpClient.newHttpClient();

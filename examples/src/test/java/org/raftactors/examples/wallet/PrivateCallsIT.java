@@ -2,22 +2,18 @@ package org.raftactors.examples.wallet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
 
-/** A user adds a call to the starter's wallet, and its rehearsal and training reach nobody. */
+/** A user adds a call to the starter's wallet, and its training reaches nobody. */
 @Tag("release")
 @Tag("processes")
 class PrivateCallsIT {
@@ -40,8 +36,7 @@ class PrivateCallsIT {
       """;
 
   @Test
-  void rehearsalAndTraining_runNoHandler_whenTheRealNodeMayCall(@TempDir Path directory)
-      throws Exception {
+  void training_runsNoHandler_whenTheRealNodeMayCall(@TempDir Path directory) throws Exception {
     Path classes = compileCallingWallet(directory);
 
     Programs.Result result =
@@ -54,15 +49,11 @@ class PrivateCallsIT {
             "-Draft-actors.background-work.calls=on",
             "-cp",
             classes + File.pathSeparator + System.getProperty("java.class.path"),
-            Both.class.getName(),
-            classes.toString());
+            Training.class.getName());
 
     List<String> lines = result.output().lines().distinct().toList();
     assertThat(result.status()).as("%s", lines).isZero();
-    assertThat(result.output().split(Both.BETWEEN, -1))
-        .extracting(part -> part.lines().filter(line -> line.startsWith("a ")).distinct().toList())
-        .as("%s", lines)
-        .containsExactly(List.of("a call is stored"), List.of("a call is stored"));
+    assertThat(lines).filteredOn(line -> line.startsWith("a ")).containsExactly("a call is stored");
   }
 
   private static Path compileCallingWallet(Path directory) throws IOException {
@@ -80,29 +71,5 @@ class PrivateCallsIT {
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
     return classes;
-  }
-
-  /** Runs in the process under test. Its argument is a directory that is not empty. */
-  static final class Both {
-    static final String BETWEEN = "the rehearsal follows";
-
-    private Both() {}
-
-    public static void main(String[] args) throws IOException, InterruptedException {
-      Training.main(new String[0]);
-      System.out.println(BETWEEN);
-      try (var majority = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
-        String node = "n1@" + PrivateCluster.HOST + ":" + majority.getLocalPort();
-        Map<String, Object> real =
-            Map.of(
-                "rehearsal-time",
-                "1m",
-                "raft-actors.node.initial-nodes",
-                List.of(node),
-                "raft-actors.persistence.rocksdb.store.directory",
-                args[0]);
-        Rehearsal.run(ConfigFactory.parseMap(real).withFallback(WalletService.settings()));
-      }
-    }
   }
 }

@@ -38,7 +38,9 @@ class TrainingIT {
               Training.class.getName());
 
       assertThat(result.status()).as(result.output()).isZero();
-      assertThat(result.output()).contains(" gave 200").doesNotContain(" gave 400");
+      assertThat(result.output())
+          .contains(" gave HTTP/1.0 200")
+          .doesNotContain(" gave HTTP/1.0 400");
     }
     assertThat(real).isEmptyDirectory();
     assertThat(temporary).isDirectoryNotContaining("glob:**/wallet-training*");

@@ -12,12 +12,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.WebCallers;
+import org.raftactors.cluster.WebReply;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.ports.FreePorts;
@@ -64,11 +67,13 @@ class WalletOutageTest {
     awaitAnswer(1, "POST /alice/deposit/7", "balance 107");
 
     RaftNode node = RaftNode.get(first);
-    var api = new WalletApi(node.client(Wallet.application(first)));
+    var callers = new WebCallers<>(node.client(Wallet.application(first)), 1);
     Await.get(node.stop());
-    WalletApi.Reply retry = Await.get(api.answer("POST /alice/deposit/7", "POST /alice/deposit/7"));
+    var id = Map.of("Idempotency-Key", "POST /alice/deposit/7");
+    WebReply retry =
+        Await.get(new WalletRoutes(callers).all().answer("POST /alice/deposit/7", id, ""));
     assertThat(retry.status()).isEqualTo(503);
-    assertThat(retry.text()).startsWith("Rejected").contains("earlier attempt");
+    assertThat(retry.body().toString()).startsWith("Rejected").contains("earlier attempt");
 
     try (Socket waiting = open(1, "POST /alice/deposit/1", "")) {
       ClientCounters counters = ClientCounters.get(second);

@@ -1,6 +1,7 @@
 package org.raftactors.examples.wallet;
 
 import static java.net.http.HttpRequest.BodyPublishers.noBody;
+import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,21 +11,40 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.WebCallers;
+import org.raftactors.cluster.WebReply;
+import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.fixtures.Await;
+import org.raftactors.http.WebRoutes;
+import org.raftactors.http.WebServer;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The service of src-docs/first-service.md, with its configuration, as a cluster of one node. */
 @Tag("long")
 class WalletServerTest {
 
-  private final HttpClient http = HttpClient.newHttpClient();
+  private HttpClient http = HttpClient.newHttpClient();
+  private String scheme = "http";
+
+  /** A setting of release 0.7.0 does no harm. */
+  private Map<String, String> own = Map.of("rehearsal-time", "10s");
+
   private final List<Integer> ports = FreePorts.find(3);
 
   @TempDir private Path directory = Path.of("");
@@ -67,6 +87,102 @@ class WalletServerTest {
     }
   }
 
+  @Test
+  void retry_isRecognized_whenRelease070HasMadeItsId() throws Exception {
+    ActorSystem<Void> system = start();
+    try {
+      var client = RaftNode.get(system).client(Wallet.application(system));
+      var id = RequestId.of("order-1", "POST /alice/deposit/100");
+      Await.get(client.proposeOnce(new Wallet.Deposit("alice", 100), id)).resultOrThrow();
+
+      assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
+      assertThat(post("%61lice/deposit/100?attempt=2", "order-1", "any body"))
+          .isEqualTo("200 balance 100");
+      assertThat(post("alice/deposit/0100", "order-1"))
+          .isEqualTo("422 This Idempotency-Key was used for another request of this account.");
+      assertThat(send(request("a%2fb")))
+          .startsWith("400 'GET /a%2fb' is not a valid request.\nUse GET");
+      assertThat(send(request("alice"))).isEqualTo("200 balance 100");
+    } finally {
+      stop(system);
+    }
+  }
+
+  @Test
+  void json_isValidatedAndAppliedOnce_overTls() throws Exception {
+    Path files = directory.resolve("tls");
+    new ThrowAwayCa(files).issue("n1");
+    var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    try (var ca = Files.newInputStream(files.resolve("ca.crt"))) {
+      trusted.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
+    }
+    var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(trusted);
+    var context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    http = HttpClient.newBuilder().sslContext(context).build();
+    scheme = "https";
+    own = Map.of("http-tls.certificate", files + "/n1.crt", "http-tls.key", files + "/n1.key");
+
+    ActorSystem<Void> system = start();
+    try {
+      assertThat(order("1", "{'action':'deposit','cents':100}")).isEqualTo("200 {\"balance\":100}");
+      assertThat(order("1", "{'action':'deposit','cents':100}")).isEqualTo("200 {\"balance\":100}");
+      assertThat(order("1", "{'action':'deposit','cents':999}")).startsWith("422");
+      assertThat(order("2", "{'action':'withdraw','cents':101}"))
+          .isEqualTo("409 {\"balance\":100}");
+      assertThat(order("3", "{'action':'deposit'}")).startsWith("400").contains("'cents'");
+      assertThat(order("3", "{'action':'deposit','cents':0}"))
+          .startsWith("400")
+          .contains("'cents'");
+      assertThat(order("3", "{'action':'transfer','cents':1}")).startsWith("400").contains("'to'");
+      assertThat(order("3", "{'action':'transfer','cents':1,'to':'a b'}"))
+          .startsWith("400")
+          .contains("'to'");
+      assertThat(post("alice", "3", " ".repeat(2 << 20))).startsWith("413");
+      assertThat(post("bob/deposit/5", "4")).isEqualTo("200 balance 5");
+      assertThat(order("3", "{'action':'transfer','cents':30,'to':'bob'}" + " ".repeat(500_000)))
+          .startsWith("200");
+      awaitBalance("bob", 35);
+      assertThat(send(request("alice/json"))).isEqualTo("200 {\"balance\":70}");
+    } finally {
+      stop(system);
+    }
+  }
+
+  @Test
+  void waitingCaller_isToldToAskAgain_whenTheServerCloses() throws Exception {
+    ActorSystem<Void> system = start();
+    try {
+      var callers = new WebCallers<>(RaftNode.get(system).client(Wallet.application(system)), 1);
+      var waits = new CountDownLatch(1);
+      var routes =
+          new WebRoutes()
+              .otherwise(
+                  call -> {
+                    waits.countDown();
+                    return callers.readWhen(
+                        call,
+                        "alice",
+                        it -> it.balance() > 0,
+                        Duration.ofHours(1),
+                        it -> WebReply.of(200, it));
+                  });
+      var server = WebServer.open("127.0.0.1", 0, routes);
+      var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port())).build();
+      var reply = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+      await().atMost(Duration.ofMinutes(1)).until(() -> waits.getCount() == 0);
+      server.close();
+
+      assertThat(Await.get(reply).body()).contains("repeat the request", "stopping");
+      assertThat(Await.get(reply).headers().firstValue("Retry-After")).contains("1");
+    } finally {
+      stop(system);
+    }
+  }
+
   private ActorSystem<Void> start() throws Exception {
     ActorSystem<Void> system = WalletService.start(configuration());
     await()
@@ -88,8 +204,16 @@ class WalletServerTest {
     return send(request(path).header("Idempotency-Key", id).POST(noBody()));
   }
 
+  private String post(String path, String id, String body) throws Exception {
+    return send(request(path).header("Idempotency-Key", id).POST(ofString(body)));
+  }
+
+  private String order(String id, String json) throws Exception {
+    return post("alice", id, json.replace('\'', '"'));
+  }
+
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(1) + "/" + path));
+    return HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + ports.get(1) + "/" + path));
   }
 
   private String send(HttpRequest.Builder request) throws Exception {
@@ -107,7 +231,8 @@ class WalletServerTest {
             http-port = %2$d
             raft-actors.persistence.rocksdb.store.directory = "%3$s"
             """
-                .formatted(ports.get(0), ports.get(1), directory, ports.get(2)))
+                .formatted(ports.get(0), ports.get(1), directory.resolve("data"), ports.get(2)))
+        .withFallback(ConfigFactory.parseMap(own))
         .withFallback(ConfigFactory.parseResources("wallet.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();

@@ -3,7 +3,6 @@ package org.raftactors.examples.shop;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Lays out the jars of a service as its build does. The libraries are those of the shop, because
- * the jars of this build are in no repository from which Maven could take them. Only the starter
- * needs Netty, which comes from the class path of the tests.
+ * the jars of this build are in no repository from which Maven could take them.
  */
 final class Builds {
 
@@ -33,7 +31,6 @@ final class Builds {
       Files.copy(file, copy.resolve(file.getFileName()));
     }
     Path lib = copy.resolve("target/lib");
-    copyNetty(lib);
     List<Path> libraries = copyLibraries(lib, ONLY_OF_THE_SHOP.asPredicate().negate());
     String classes = copy.resolve("target/classes").toString();
     String classPath = libraries.stream().map(Path::toString).collect(joining(":"));
@@ -56,16 +53,6 @@ final class Builds {
   static void shop(Path lib) throws IOException {
     copyLibraries(lib, name -> true);
     run("jar", "cf", lib.resolve("shop.jar").toString(), "-C", "target/classes", ".");
-  }
-
-  private static void copyNetty(Path lib) throws IOException {
-    Files.createDirectories(lib);
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-      Path jar = Path.of(entry);
-      if (jar.getFileName().toString().startsWith("netty-")) {
-        Files.copy(jar, lib.resolve(jar.getFileName()));
-      }
-    }
   }
 
   private static List<Path> copyLibraries(Path lib, Predicate<String> wanted) throws IOException {

@@ -11,9 +11,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.examples.FailedMain;
+import org.raftactors.examples.billing.provider.HttpServer.Reply;
 import org.raftactors.examples.billing.provider.Records.Entry;
-import org.raftactors.examples.wallet.HttpServer;
-import org.raftactors.examples.wallet.WalletApi.Reply;
 
 /** The provider's HTTP server on loopback. It answers 200 if a key was paid, and 402 if not. */
 @SuppressWarnings("try") // Closing waits, and so may be interrupted.

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.examples.wallet.WalletApi;
+import org.raftactors.cluster.WebReply;
 
 /** The HTTP server of a node in an aging run. It serves the load, and measures its own process. */
 final class AgingServer {
@@ -28,7 +28,7 @@ final class AgingServer {
 
   /** Answers a method with a path. The id is empty if the request has none. */
   interface Api {
-    CompletionStage<WalletApi.Reply> answer(String request, String id);
+    CompletionStage<WebReply> answer(String request, String id);
   }
 
   AgingServer(String host, int port) throws IOException {
@@ -47,16 +47,15 @@ final class AgingServer {
           var reply = api.answer(request, Objects.requireNonNullElse(id, ""));
           send(exchange, reply.toCompletableFuture().join());
         });
-    http.createContext(
-        "/-/process", exchange -> send(exchange, new WalletApi.Reply(200, process())));
+    http.createContext("/-/process", exchange -> send(exchange, WebReply.of(200, process())));
     http.createContext("/-/classes", exchange -> send(exchange, classes()));
     http.start();
     system.getWhenTerminated().thenRun(() -> http.stop(0)).thenRun(threads::shutdown);
   }
 
-  private static void send(HttpExchange exchange, WalletApi.Reply reply) throws IOException {
+  private static void send(HttpExchange exchange, WebReply reply) throws IOException {
     try (exchange) {
-      byte[] body = reply.text().getBytes(UTF_8);
+      byte[] body = reply.body().toString().getBytes(UTF_8);
       exchange.sendResponseHeaders(reply.status(), body.length);
       exchange.getResponseBody().write(body);
     }
@@ -89,7 +88,7 @@ final class AgingServer {
         .orElseThrow();
   }
 
-  private static WalletApi.Reply classes() throws IOException {
+  private static WebReply classes() throws IOException {
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()
@@ -98,7 +97,7 @@ final class AgingServer {
                   "gcClassHistogram",
                   new Object[] {new String[0]},
                   new String[] {String[].class.getName()});
-      return new WalletApi.Reply(200, histogram.toString());
+      return WebReply.of(200, histogram.toString());
     } catch (JMException e) {
       throw new IOException("this JVM gives no histogram of its heap", e);
     }

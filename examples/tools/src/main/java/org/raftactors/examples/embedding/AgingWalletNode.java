@@ -4,14 +4,16 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.WebCallers;
 import org.raftactors.examples.FailedMain;
 import org.raftactors.examples.wallet.Wallet;
-import org.raftactors.examples.wallet.WalletApi;
+import org.raftactors.examples.wallet.WalletRoutes;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
@@ -57,7 +59,9 @@ public final class AgingWalletNode {
     var application = RaftApplication.of(Wallet.CODECS, StateStore.get(system).recording(build));
     RaftNode node = RaftNode.get(system);
     node.start(application);
-    var api = new WalletApi(node.client(application));
-    server.start(system, api::answer);
+    int maxRequests = system.settings().config().getInt("http-max-requests");
+    var routes = new WalletRoutes(new WebCallers<>(node.client(application), maxRequests)).all();
+    server.start(
+        system, (request, id) -> routes.answer(request, Map.of("Idempotency-Key", id), ""));
   }
 }

@@ -22,8 +22,8 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.WebReply;
 import org.raftactors.examples.FailedMain;
-import org.raftactors.examples.wallet.WalletApi;
 import org.raftactors.examples.warehouse.OrderTable;
 import org.raftactors.examples.warehouse.Protocol.Command;
 import org.raftactors.examples.warehouse.Protocol.Query;
@@ -95,7 +95,7 @@ public final class AgingWarehouseNode {
     server.start(system, (request, id) -> answer(client, request, id));
   }
 
-  private static CompletionStage<WalletApi.Reply> answer(
+  private static CompletionStage<WebReply> answer(
       RaftClient<Command, Query, Result> client, String request, String id) {
     String text = request.substring(request.indexOf('/') + 1);
     if (request.startsWith("GET ")) {
@@ -117,12 +117,12 @@ public final class AgingWarehouseNode {
         .exceptionally(AgingWarehouseNode::undecided);
   }
 
-  private static WalletApi.Reply decided(Result result) {
-    return new WalletApi.Reply(200, encode(CODECS.result(), result));
+  private static WebReply decided(Result result) {
+    return WebReply.of(200, encode(CODECS.result(), result));
   }
 
-  private static WalletApi.Reply undecided(Object outcome) {
-    return new WalletApi.Reply(504, outcome.toString());
+  private static WebReply undecided(Object outcome) {
+    return WebReply.of(504, outcome.toString());
   }
 
   /** Encodes a value for a path or an answer. */

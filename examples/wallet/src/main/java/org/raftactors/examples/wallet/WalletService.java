@@ -3,12 +3,14 @@ package org.raftactors.examples.wallet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.WebCallers;
+import org.raftactors.http.WebServer;
+import org.raftactors.security.Security;
 import org.slf4j.LoggerFactory;
 
 // #service
@@ -23,9 +25,7 @@ public final class WalletService {
         throw new ConfigException.Generic(
             "'" + args[0] + "' follows the class name, but options such as -D must precede it.");
       }
-      Config config = settings();
-      Rehearsal.run(config);
-      start(config);
+      start(settings());
     } catch (Exception | Error e) {
       LoggerFactory.getLogger(WalletService.class).error("The wallet cannot start", e);
       // Pekko's threads would keep the process alive. After 78, a restart alone cannot help.
@@ -40,19 +40,9 @@ public final class WalletService {
   }
 
   static ActorSystem<Void> start(Config config) {
-    String host = config.getString("http-host");
-    int port = config.getInt("http-port");
-    int maxRequests = config.getInt("http-max-requests");
-    if (maxRequests < 1) {
-      throw new ConfigException.BadValue("http-max-requests", maxRequests + " is less than 1");
-    }
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "wallet", config);
     try {
-      RaftNode node = RaftNode.get(system);
-      var application = Wallet.application(system);
-      node.start(application);
-      var api = new WalletApi(node.client(application));
-      node.serve(() -> listen(host, port, maxRequests, node::partitionFor, api));
+      var unused = serve(system);
     } catch (RuntimeException e) {
       // A node that refuses to start has logged the reason, and ends the process with its own code.
       if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
@@ -62,14 +52,27 @@ public final class WalletService {
     return system;
   }
 
-  static HttpServer listen(
-      String host, int port, int maxRequests, Function<String, ?> partitionOf, WalletApi api)
-      throws IOException {
-    return new HttpServer(
-        host,
-        port,
-        HttpServer.affordableConnections(),
-        thread -> new WalletHandler(api::answer, partitionOf, maxRequests, thread));
+  /** Starts the node, and completes when its port is open. */
+  static CompletionStage<?> serve(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    String host = config.getString("http-host");
+    int port = config.getInt("http-port");
+    int maxRequests = config.getInt("http-max-requests");
+    if (maxRequests < 1) {
+      throw new ConfigException.BadValue("http-max-requests", maxRequests + " is less than 1");
+    }
+    RaftNode node = RaftNode.get(system);
+    var application = Wallet.application(system);
+    node.start(application);
+    var routes = new WalletRoutes(new WebCallers<>(node.client(application), maxRequests)).all();
+    if (!config.hasPath("http-tls")) {
+      return node.serve(() -> WebServer.open(host, port, routes));
+    }
+    Security security = Security.get(system);
+    return node.serve(
+        () ->
+            WebServer.open(
+                host, port, routes, security.httpsEngines("http-tls.certificate", "http-tls.key")));
   }
 }
 // #service

@@ -1,4 +1,4 @@
-package org.raftactors.examples.wallet;
+package org.raftactors.examples.billing.provider;
 
 import static io.netty.handler.codec.http.HttpHeaderNames.CONNECTION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
@@ -50,12 +50,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.raftactors.examples.wallet.WalletApi.Reply;
 import org.slf4j.LoggerFactory;
 
 /** Serves HTTP/1.1 with Netty. One thread runs all connections, so a handler must not block. */
 @SuppressWarnings("try") // Closing waits, and so may be interrupted.
 public final class HttpServer implements AutoCloseable {
+
+  public record Reply(int status, String text, long retryAfterSeconds) {
+    public Reply(int status, String text) {
+      this(status, text, 0);
+    }
+  }
 
   public interface Handler {
     /** The server completes the reply itself if the caller has gone, or if the server stops. */
