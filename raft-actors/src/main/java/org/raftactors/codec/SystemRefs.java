@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.pekko.DivertedRef;
 
 /**
  * References as an actor system writes and resolves them. Looks the resolver up late: serializers
@@ -21,7 +22,8 @@ final class SystemRefs implements Refs {
 
   @Override
   public String toText(ActorRef<?> ref) {
-    return resolver().toSerializationFormat(ref);
+    ActorRef<?> actor = ref instanceof DivertedRef<?> diverted ? diverted.remote() : ref;
+    return resolver().toSerializationFormat(actor);
   }
 
   @Override

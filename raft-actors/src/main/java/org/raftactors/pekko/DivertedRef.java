@@ -6,7 +6,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A reference that has the path of an actor, but hands its messages to a function. It supports
- * nothing but {@code tell}, so it can be neither serialized, asked nor watched.
+ * nothing but {@code tell}, so it can be neither asked nor watched. In a message of this library,
+ * it is serialized as that actor.
  */
 public record DivertedRef<T>(ActorRef<T> remote, Consumer<T> way) implements ActorRef<T> {
 

@@ -77,7 +77,10 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
             environment.settings(), environment.maxBatchBytes(), environment.random(), calls, this);
   }
 
-  /** Sends a call at once if it is alone, else with those that come until a thread is free. */
+  /**
+   * Sends a call at once if it is alone, else with those that come until a thread is free. If a
+   * callback blocks after its call, the answer or the timer of an earlier call sends that call.
+   */
   void add(HostedCall call, Request<HostedCall> request, long now) {
     boolean alone = calls.isEmpty();
     usedAt = now;
@@ -86,12 +89,13 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
       advance();
     } else if (!flushAsked) {
       flushAsked = true;
-      later(
-          () -> {
-            flushAsked = false;
-            advance();
-          });
+      environment.inbox().putAfterCallbacks(() -> step.apply(this, this::flush));
     }
+  }
+
+  private void flush() {
+    flushAsked = false;
+    advance();
   }
 
   /** Notes that its calls come from the former owner of their keys. */
@@ -122,13 +126,16 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     LaneId id = lane == null ? null : lane.id();
     if (id != null) {
       List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
-      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close)));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, to)));
     }
   }
 
-  private ProposeHosted message(long id, List<Payload> entries) {
+  private ProposeHosted message(long id, List<Payload> entries, ActorRef<?> replica) {
     return new ProposeHosted(
-        id, entries, environment.replies().actor(), owner.fence(environment.routes().map()));
+        id,
+        entries,
+        environment.replies().actorFor(replica),
+        owner.fence(environment.routes().map()));
   }
 
   void advance() {
@@ -161,7 +168,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     BatchReplies replies = environment.replies();
     batch.id =
         replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
-    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt));
+    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt), replica);
     // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
     // way.
     if (pipeline.messagesInFlight() == 1

@@ -305,7 +305,7 @@ final class PartitionClient {
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
         List<Payload> traced =
             transport.traced(commands, place -> Traces.ofAll(batch.proposals.get(place).trace));
-        ProposeBatch message = new ProposeBatch(batch.id, traced, replies.actor(), fence);
+        ProposeBatch message = new ProposeBatch(batch.id, traced, replies.actorFor(replica), fence);
         if (isAlone) {
           transport.choose(batch.to, replica, commands);
         }

@@ -18,6 +18,7 @@ import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
 import org.raftactors.WrongGeneration;
 import org.raftactors.clientlink.ClientLinks;
+import org.raftactors.pekko.DivertedRef;
 import org.raftactors.remoting.BatchFences;
 
 /**
@@ -43,6 +44,7 @@ public final class BatchReplies implements Extension {
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicInteger lastLane = new AtomicInteger();
   private final ActorRef<Object> actor;
+  private final ActorRef<Object> direct;
   private volatile Consumer<WrongGeneration> refusals = any -> {};
 
   private BatchReplies(ActorSystem<?> system) {
@@ -52,6 +54,7 @@ public final class BatchReplies implements Extension {
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
             BatchFences.REPLIES,
             Props.empty());
+    this.direct = new DivertedRef<>(actor, this::take);
     ClientLinks.get(system).bypass(actor, this::take);
   }
 
@@ -120,9 +123,9 @@ public final class BatchReplies implements Extension {
     refusals.accept(answer);
   }
 
-  /** Address for answers. */
-  public <A> ActorRef<A> actor() {
-    return actor.narrow();
+  /** Returns the address for a replica's answers. Those of this node need no mailbox. */
+  public <A> ActorRef<A> actorFor(ActorRef<?> replica) {
+    return (replica.path().address().hasLocalScope() ? direct : actor).narrow();
   }
 
   /** Returns the {@linkplain BatchFences lane} for a new pipeline. */

@@ -1,10 +1,14 @@
 package org.raftactors.cluster.client.routing;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.loop.Loops;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -14,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Answers come on the threads of partitions and remoting, which must not be kept: they are put
  * here, and handled in order, many at a time, on the executor. What handling them completes is run
  * after the next batch may start, so that a reader's slow callback keeps back its own batch at
- * most.
+ * most. The answers of a loop's round wake one thread, at the end of that round.
  */
 public final class Inbox {
 
@@ -26,18 +30,35 @@ public final class Inbox {
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Inbox.class));
   private static final StepBound BATCH = new StepBound("tasks in a turn of a client", 256, 1);
 
-  private final Executor executor;
+  private final Runnable wake;
   private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger();
 
+  /** Is set while a thread runs callbacks. */
+  private final ThreadLocal<@Nullable List<Task>> afterCallbacks = new ThreadLocal<>();
+
   public Inbox(Executor executor) {
-    this.executor = executor;
+    this.wake = () -> executor.execute(this::drain);
   }
 
   public void put(Task task) {
     tasks.add(task);
     if (size.getAndIncrement() == 0) {
-      executor.execute(this::drain);
+      Loops.writeAfterRound(wake);
+    }
+  }
+
+  /**
+   * Like {@link #put}, but a thread that is running callbacks handles the task itself after the
+   * last of them. Their requests then share messages, and wake no other thread. A callback may
+   * block, so nothing may depend on this task alone.
+   */
+  public void putAfterCallbacks(Task task) {
+    List<Task> own = afterCallbacks.get();
+    if (own == null) {
+      put(task);
+    } else {
+      own.add(task);
     }
   }
 
@@ -59,15 +80,23 @@ public final class Inbox {
       after[i] = handled(tasks.remove());
     }
     if (size.addAndGet(-batch) > 0) {
-      executor.execute(this::drain);
+      wake.run();
     }
+    List<Task> postponed = new ArrayList<>();
+    afterCallbacks.set(postponed);
     for (Runnable each : after) {
-      try {
-        each.run();
-      } catch (Throwable e) {
-        ApplicationFailures.rethrowIfFatal(e);
-        LOG.error("a callback on the answer of a request failed", LogText.redact(e));
-      }
+      callBack(each);
+    }
+    afterCallbacks.set(null);
+    postponed.forEach(task -> callBack(handled(task)));
+  }
+
+  private static void callBack(Runnable callbacks) {
+    try {
+      callbacks.run();
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      LOG.error("a callback on the answer of a request failed", LogText.redact(e));
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
@@ -15,11 +16,14 @@ class InboxTest {
   private final List<String> log = new ArrayList<>();
 
   private void put(String name) {
-    inbox.put(
-        () -> {
-          log.add(name);
-          return () -> log.add("after " + name);
-        });
+    inbox.put(task(name));
+  }
+
+  private Inbox.Task task(String name) {
+    return () -> {
+      log.add(name);
+      return () -> log.add("after " + name);
+    };
   }
 
   private void execute() {
@@ -36,6 +40,28 @@ class InboxTest {
     put("c");
     execute();
     assertThat(log).containsExactly("a", "b", "after a", "after b", "c", "after c");
+  }
+
+  @Test
+  void taskOfACallback_followsAllCallbacksOnTheirThread() {
+    inbox.put(() -> () -> inbox.putAfterCallbacks(task("flush")));
+    put("b");
+    executor.remove().run();
+    assertThat(log).containsExactly("b", "after b", "flush", "after flush");
+    assertThat(executor).isEmpty();
+  }
+
+  @Test
+  void taskOfAnotherThread_doesNotWaitForCallbacks() {
+    inbox.put(
+        () ->
+            () -> {
+              CompletableFuture.runAsync(() -> inbox.putAfterCallbacks(task("flush"))).join();
+              execute();
+              log.add("callback");
+            });
+    execute();
+    assertThat(log).containsExactly("flush", "after flush", "callback");
   }
 
   @Test
