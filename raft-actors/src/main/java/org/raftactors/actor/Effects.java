@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ final class Effects {
   private final ReplicaWatch watch;
   private final ReplicaMonitor monitor;
   private final ProposalAnswers proposalAnswers = new ProposalAnswers();
+  private final Consumer<Effect> executor = this::executeOne;
   private DurableState durable;
   private WriteGate.@Nullable Seat seat;
   private long now;
@@ -144,7 +146,7 @@ final class Effects {
   void execute(long monotonicNow) {
     now = monotonicNow;
     try {
-      core.takeEffects(this::executeOne);
+      core.takeEffects(executor);
     } finally {
       proposalAnswers.flush();
     }

@@ -132,7 +132,8 @@ final class ByteReader {
 
   String getText(String name) {
     int length = getCount("bytes of ", name, 1);
-    String text = new String(bytes, buffer.position(), length, StandardCharsets.UTF_8);
+    String text =
+        length == 0 ? "" : new String(bytes, buffer.position(), length, StandardCharsets.UTF_8);
     skip(length);
     return text;
   }

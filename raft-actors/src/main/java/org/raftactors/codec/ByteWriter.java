@@ -97,9 +97,9 @@ final class ByteWriter {
   /** Writes the checksum of everything since the start: no flipped bit in it goes unnoticed. */
   void putHeaderChecksum() {
     CRC32C crc = new CRC32C();
-    ByteBuffer header = buffer.duplicate();
-    header.flip().position(start);
-    crc.update(header);
+    int limit = buffer.limit();
+    crc.update(buffer.flip().position(start));
+    buffer.limit(limit);
     putInt((int) crc.getValue());
   }
 

@@ -29,8 +29,8 @@ final class EntryFrames {
 
   static int sizeOf(List<LogEntry> entries) {
     long size = 0;
-    for (LogEntry entry : entries) {
-      size += HEADER_BYTES + entry.payload().length();
+    for (int i = 0; i < entries.size(); i++) {
+      size += HEADER_BYTES + entries.get(i).payload().length();
     }
     return Math.toIntExact(size);
   }

@@ -52,7 +52,7 @@ final class Fields {
     Configuration configuration = base.configuration();
     return plain
         ? 8 + 8 + 4 + 4 + 8 * (configuration.voters().size() + configuration.learners().size())
-        : 8 + 8 + ConfigurationFormat.write(configuration).length;
+        : 8 + 8 + ConfigurationFormat.sizeOf(configuration);
   }
 
   /** Writes a base as the first release does, whose configuration must be plain. */

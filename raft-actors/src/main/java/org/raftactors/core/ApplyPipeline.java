@@ -299,8 +299,8 @@ final class ApplyPipeline {
 
   private void hand(List<LogEntry> entries) {
     long bytes = 0;
-    for (LogEntry entry : entries) {
-      bytes += entry.sizeBytes();
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += entries.get(i).sizeBytes();
     }
     List<Object> superseded = new ArrayList<>(0);
     @Nullable Object[] waiters = pending.take(entries, superseded);

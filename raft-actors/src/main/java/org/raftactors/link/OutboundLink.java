@@ -352,7 +352,7 @@ final class OutboundLink implements ReplicaLinks.Link {
         return;
       }
       int fits = Math.min(out.remaining(), frame.remaining());
-      out.put(frame.slice(frame.position(), fits));
+      out.put(out.position(), frame, frame.position(), fits).position(out.position() + fits);
       frame.position(frame.position() + fits);
       connection.rest = frame.hasRemaining() ? frame : null;
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.loop.SocketReader.Next;
 import org.slf4j.Logger;
@@ -67,11 +68,13 @@ final class Loop {
   private final Selector selector;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> applicationTasks = new ConcurrentLinkedQueue<>();
-  private final Set<Runnable> writes = ConcurrentHashMap.newKeySet();
-  private final Set<Runnable> syncs = ConcurrentHashMap.newKeySet();
+  private final Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> syncs = new ConcurrentLinkedQueue<>();
 
   /** The sockets that the next round reads, whatever the selector says. */
   private final Set<SelectionKey> due = ConcurrentHashMap.newKeySet();
+
+  private final Consumer<SelectionKey> markDue = due::add;
 
   /** Set before the owner's last look for work. Whoever adds work and clears it wakes the owner. */
   private final AtomicBoolean sleeps = new AtomicBoolean();
@@ -145,8 +148,10 @@ final class Loop {
     return offerOnce(syncs, sync);
   }
 
-  private boolean offerOnce(Set<Runnable> steps, Runnable step) {
-    steps.add(step);
+  private boolean offerOnce(Queue<Runnable> steps, Runnable step) {
+    if (!steps.contains(step)) {
+      steps.add(step);
+    }
     wake();
     return !stopped;
   }
@@ -260,11 +265,11 @@ final class Loop {
       if (!readsAgain && !hasWork()) {
         sleeps.set(true);
         if (!hasWork() && !stopped) {
-          selector.select(due::add, due.isEmpty() ? 0 : LATER_MILLIS);
+          selector.select(markDue, due.isEmpty() ? 0 : LATER_MILLIS);
           return;
         }
       }
-      selector.selectNow(due::add);
+      selector.selectNow(markDue);
     } catch (IOException | RuntimeException | Error e) {
       tasks.add(() -> report(e)); // The handler may wait for actors, and only a turn is rescued.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LATER_MILLIS));
@@ -373,10 +378,9 @@ final class Loop {
   }
 
   /** Returns false if another thread has taken the loop over. */
-  private boolean runOnce(Set<Runnable> steps) {
-    for (Iterator<Runnable> each = steps.iterator(); each.hasNext(); ) {
-      Runnable step = each.next();
-      each.remove(); // first, so that a later request for the step is not lost
+  private boolean runOnce(Queue<Runnable> steps) {
+    // A step leaves the queue before it runs, so that a later request for it is not lost.
+    for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
       if (!runTurn(step)) {
         return false;
       }

@@ -7,17 +7,19 @@ public final class Wtf8 {
   private Wtf8() {}
 
   public static String decode(byte[] bytes, int start, int end) {
-    StringBuilder text = new StringBuilder(end - start);
+    StringBuilder text = null;
     int from = start;
     for (int i = start; i + 2 < end; i++) {
       if (bytes[i] == (byte) 0xed
           && (bytes[i + 1] & 0xe0) == 0xa0
           && (bytes[i + 2] & 0xc0) == 0x80) {
+        text = text == null ? new StringBuilder(end - start) : text;
         text.append(new String(bytes, from, i - from, UTF_8));
         text.append((char) (0xd000 | ((bytes[i + 1] & 0x3f) << 6) | (bytes[i + 2] & 0x3f)));
         from = i + 3;
       }
     }
-    return text.append(new String(bytes, from, end - from, UTF_8)).toString();
+    String rest = new String(bytes, from, end - from, UTF_8);
+    return text == null ? rest : text.append(rest).toString();
   }
 }

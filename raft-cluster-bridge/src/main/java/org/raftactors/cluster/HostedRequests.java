@@ -379,7 +379,7 @@ final class HostedRequests<C, R> {
     }
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
     HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key)) : scope;
-    boolean isRenewal = body.equals(Body.NONE) && entry.apply(0) instanceof HostedEntry.Once;
+    boolean isRenewal = body.isEmpty() && entry.apply(0) instanceof HostedEntry.Once;
     return (isRenewal ? engine.internal() : engine)
         .submit(
             sender,

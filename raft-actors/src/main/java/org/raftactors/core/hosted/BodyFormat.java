@@ -24,8 +24,8 @@ final class BodyFormat {
       return NO_COMMAND;
     }
     int flags = body.list() ? LIST : 0;
-    for (Command command : body.commands()) {
-      flags |= command.type().isEmpty() ? 0 : TYPED;
+    for (int i = 0; i < body.commands().size(); i++) {
+      flags |= body.commands().get(i).type().isEmpty() ? 0 : TYPED;
     }
     return flags;
   }

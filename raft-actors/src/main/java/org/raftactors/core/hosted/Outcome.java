@@ -114,12 +114,12 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
 
   /** {@return kind (byte), index and term (longs), and the result up to the end} */
   public byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + resultBytes());
+    return writeTo(ByteBuffer.allocate(HEADER_BYTES + resultBytes())).array();
+  }
+
+  ByteBuffer writeTo(ByteBuffer out) {
     out.put(kind.code()).putLong(index).putLong(term);
-    if (result != null) {
-      out.put(result);
-    }
-    return out.array();
+    return result == null ? out : out.put(result);
   }
 
   /**

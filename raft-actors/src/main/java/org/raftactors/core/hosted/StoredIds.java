@@ -109,9 +109,8 @@ public final class StoredIds {
   /** Writes the row that a leader has decided on. */
   public static void write(IdRows rows, int slot, Envelope request, long log, Outcome outcome) {
     Once once = (Once) request.entry();
-    byte[] encoded = outcome.encode();
-    ByteBuffer value = put(request.owner(), ByteBuffer.allocate(OUTCOME + encoded.length));
-    value.putLong(once.fingerprint()).putLong(log).put(encoded);
+    ByteBuffer value = ByteBuffer.allocate(OUTCOME + Outcome.HEADER_BYTES + outcome.resultBytes());
+    outcome.writeTo(put(request.owner(), value).putLong(once.fingerprint()).putLong(log));
     byte[] name = name(request, slot >= IdSections.COUNT);
     rows.put(slot % IdSections.COUNT, once.position(), name, value.array());
   }

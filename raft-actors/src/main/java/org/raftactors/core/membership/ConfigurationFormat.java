@@ -54,14 +54,18 @@ public final class ConfigurationFormat {
         .array();
   }
 
-  private static ByteBuffer put(Configuration configuration, int more) {
+  /** Returns the number of bytes that {@link #write} gives. */
+  public static int sizeOf(Configuration configuration) {
     int replicas =
         configuration.voters().size()
             + configuration.learners().size()
             + configuration.outgoing().size();
-    int length = 1 + 3 * Integer.BYTES + (replicas + 2) * Long.BYTES + 1;
-    ByteBuffer out = ByteBuffer.allocate(length + more).order(ByteOrder.LITTLE_ENDIAN);
-    out.put(FORM);
+    return 1 + 3 * Integer.BYTES + (replicas + 2) * Long.BYTES + 1;
+  }
+
+  private static ByteBuffer put(Configuration configuration, int more) {
+    ByteBuffer out = ByteBuffer.allocate(sizeOf(configuration) + more);
+    out.order(ByteOrder.LITTLE_ENDIAN).put(FORM);
     putReplicas(out, configuration.voters());
     putReplicas(out, configuration.learners());
     putReplicas(out, configuration.outgoing());
@@ -135,8 +139,8 @@ public final class ConfigurationFormat {
    */
   public static void putReplicas(ByteBuffer out, List<ReplicaId> replicas) {
     out.putInt(replicas.size());
-    for (ReplicaId replica : replicas) {
-      out.putLong(replica.value());
+    for (int i = 0; i < replicas.size(); i++) {
+      out.putLong(replicas.get(i).value());
     }
   }
 

@@ -20,7 +20,7 @@ public final class DigestReports {
 
   private static final byte[] NOTHING = new byte[0];
   private static final long[] NO_VALUES = new long[0];
-  private static final int FIRST_CAPACITY = 8;
+  private static final int FIRST_CAPACITY = 2;
 
   private final ActorRef<RaftPartition.Command> shell;
   private final long compareEvery;
@@ -86,7 +86,8 @@ public final class DigestReports {
   public byte[] endBatch(LogEntry last, HostedState hosted, ReplayCheck replay) {
     if (count > 0) {
       long origin = hosted.writes().origin();
-      shell.tell(new ShellMessage.Wrote(origin, last.index(), Arrays.copyOf(values, count), due));
+      long[] wrote = count == values.length ? values : Arrays.copyOf(values, count);
+      shell.tell(new ShellMessage.Wrote(origin, last.index(), wrote, due));
       values = NO_VALUES; // a sleeping replica keeps no buffer
       count = 0;
     }

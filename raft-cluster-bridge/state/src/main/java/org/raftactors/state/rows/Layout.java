@@ -101,13 +101,13 @@ final class Layout {
 
   /** Gives the bytes that the addresses of all rows of a key begin with. */
   static byte[] prefix(long space, long position, byte[] key) {
-    return ByteBuffer.allocate(KEY + key.length)
-        .put(ROW)
-        .putLong(space)
-        .putLong(position)
-        .putInt(key.length)
-        .put(key)
-        .array();
+    byte[] prefix = new byte[KEY + key.length];
+    WORD.set(prefix, KEY - Long.BYTES, (long) key.length); // The position covers its upper half.
+    prefix[0] = ROW;
+    WORD.set(prefix, 1, space);
+    WORD.set(prefix, 1 + Long.BYTES, position);
+    System.arraycopy(key, 0, prefix, KEY, key.length);
+    return prefix;
   }
 
   /** The same for the request ids at a position. */

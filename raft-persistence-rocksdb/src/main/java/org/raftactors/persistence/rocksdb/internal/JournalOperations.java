@@ -31,19 +31,18 @@ public final class JournalOperations {
 
   /** Writes events of one persistence id, all or none; answers which were rejected. */
   public Future<Iterable<Optional<Exception>>> write(Iterable<AtomicWrite> writes) {
-    List<PersistentRepr> events = new ArrayList<>();
-    List<byte[]> records = new ArrayList<>();
-    List<Optional<Exception>> outcomes = new ArrayList<>();
+    List<PersistentRepr> events = new ArrayList<>(1);
+    List<byte[]> records = new ArrayList<>(1);
+    List<Optional<Exception>> outcomes = new ArrayList<>(1);
     long now = System.currentTimeMillis();
     WriteHints hints = WriteHints.NONE;
     boolean rejected = false;
     for (AtomicWrite write : writes) {
-      List<PersistentRepr> atomic = CollectionConverters.asJava(write.payload());
-      events.addAll(atomic);
-      for (PersistentRepr event : atomic) {
+      for (PersistentRepr event : CollectionConverters.asJava(write.payload())) {
+        events.add(event);
         hints = hints.with(event.payload());
       }
-      Optional<Exception> rejection = encode(atomic, now, records);
+      Optional<Exception> rejection = encode(events, now, records);
       rejected |= rejection.isPresent();
       outcomes.add(rejection);
     }
@@ -104,17 +103,17 @@ public final class JournalOperations {
                 .start(max));
   }
 
-  /** Appends the records of an atomic write; holes if one of its events cannot be serialized. */
+  /** Appends the records of the last atomic write; holes if an event cannot be serialized. */
   private Optional<Exception> encode(List<PersistentRepr> events, long now, List<byte[]> records) {
-    List<byte[]> encoded = new ArrayList<>(events.size());
+    int first = records.size();
     try {
-      for (PersistentRepr event : events) {
-        encoded.add(RecordCodec.encode(toRecord(event, now)));
+      for (int i = first; i < events.size(); i++) {
+        records.add(RecordCodec.encode(toRecord(events.get(i), now)));
       }
-      records.addAll(encoded);
       return Optional.empty();
     } catch (Exception e) { // Serializers throw what they like, checked exceptions included.
-      for (PersistentRepr event : events) {
+      records.subList(first, records.size()).clear();
+      for (PersistentRepr event : events.subList(first, events.size())) {
         records.add(
             RecordCodec.encode(StoredRecord.hole(timestamp(event, now), event.writerUuid())));
       }

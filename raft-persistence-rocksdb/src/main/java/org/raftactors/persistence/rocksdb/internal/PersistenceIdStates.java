@@ -28,12 +28,9 @@ final class PersistenceIdStates {
     this.capacity = capacity;
   }
 
-  PersistenceIdState get(Database database, String persistenceId)
+  /** Reads a state that {@link #peek} does not know. */
+  PersistenceIdState read(Database database, String persistenceId)
       throws RocksDBException, DamagedRecordException {
-    PersistenceIdState known = byPersistenceId.get(persistenceId);
-    if (known != null) {
-      return known;
-    }
     PersistenceIdState loaded = load(database, persistenceId);
     byPersistenceId.put(persistenceId, loaded);
     return loaded;

@@ -148,8 +148,12 @@ final class WriterSession implements AutoCloseable {
    * Reads the state of a persistence id; an error of reading it concerns the task that asks, only.
    */
   PersistenceIdState state(String persistenceId) {
-    return database.read(
-        "the position of persistence id " + persistenceId, db -> states.get(db, persistenceId));
+    PersistenceIdState known = states.peek(persistenceId);
+    return known != null
+        ? known
+        : database.read(
+            "the position of persistence id " + persistenceId,
+            db -> states.read(db, persistenceId));
   }
 
   /** Gives a persistence id its number, and notes whether it has a journal; both durably. */

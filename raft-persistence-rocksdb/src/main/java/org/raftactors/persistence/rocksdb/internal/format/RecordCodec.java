@@ -2,8 +2,12 @@ package org.raftactors.persistence.rocksdb.internal.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -54,6 +58,9 @@ public final class RecordCodec {
   /** Key, checksum of the predecessor, checksum of the body. */
   private static final int SEALED_LENGTH = StoreKeys.LENGTH + 2 * Integer.BYTES;
 
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
   private RecordCodec() {}
 
   /** Encodes a record; it has no valid checksum until {@link #seal}. */
@@ -86,9 +93,9 @@ public final class RecordCodec {
 
   /** Binds an encoded record to its key and predecessor, once; gives its checksum. */
   public static int seal(byte[] record, byte[] key, int preceding) {
-    ByteBuffer buffer = ByteBuffer.wrap(record);
-    int checksum = checksum(key, preceding, buffer.getInt(CHECKSUM_AT));
-    buffer.putInt(CHECKSUM_AT, checksum).putInt(PRECEDING_AT, preceding);
+    int checksum = checksum(key, preceding, checksum(record));
+    INT.set(record, CHECKSUM_AT, checksum);
+    INT.set(record, PRECEDING_AT, preceding);
     return checksum;
   }
 
@@ -111,7 +118,7 @@ public final class RecordCodec {
 
   /** The checksum of a record, read from its first bytes without a check. */
   public static int checksum(byte[] prefix) {
-    return ByteBuffer.wrap(prefix).getInt(CHECKSUM_AT);
+    return (int) INT.get(prefix, CHECKSUM_AT);
   }
 
   /** The checksum that the record before it must have, read without a check. */
@@ -163,12 +170,9 @@ public final class RecordCodec {
   }
 
   private static int checksum(byte[] key, int preceding, int bodyChecksum) {
-    byte[] sealed =
-        ByteBuffer.allocate(SEALED_LENGTH)
-            .put(key, 0, StoreKeys.LENGTH)
-            .putInt(preceding)
-            .putInt(bodyChecksum)
-            .array();
+    byte[] sealed = Arrays.copyOf(key, SEALED_LENGTH);
+    INT.set(sealed, StoreKeys.LENGTH, preceding);
+    INT.set(sealed, StoreKeys.LENGTH + Integer.BYTES, bodyChecksum);
     return Checksums.of(sealed, 0, SEALED_LENGTH);
   }
 

@@ -1,6 +1,9 @@
 package org.raftactors.persistence.rocksdb.internal.format;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -44,10 +47,16 @@ public final class StoreKeys {
   /** Larger than the key of every persistence id. */
   public static final byte[] AFTER_PERSISTENCE_IDS = {PERSISTENCE_ID + 1};
 
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private StoreKeys() {}
 
   public static byte[] of(long id, long sequenceNr) {
-    return ByteBuffer.allocate(LENGTH).putLong(id).putLong(sequenceNr).array();
+    byte[] key = new byte[LENGTH];
+    WORD.set(key, 0, id);
+    WORD.set(key, Long.BYTES, sequenceNr);
+    return key;
   }
 
   /** The smallest key after one; there is one after the last sequence number, too. */
@@ -56,11 +65,11 @@ public final class StoreKeys {
   }
 
   public static long id(byte[] key) {
-    return ByteBuffer.wrap(key).getLong(0);
+    return (long) WORD.get(key, 0);
   }
 
   public static long sequenceNr(byte[] key) {
-    return ByteBuffer.wrap(key).getLong(Long.BYTES);
+    return (long) WORD.get(key, Long.BYTES);
   }
 
   public static byte[] persistenceId(String persistenceId) {
