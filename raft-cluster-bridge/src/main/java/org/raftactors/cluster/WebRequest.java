@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,14 @@ public class WebRequest {
   /** Tells that the server stops. If this request waits, now or later, it is told to ask again. */
   public void endWaits() {
     waitsEnded.complete(null);
+  }
+
+  /**
+   * {@return a stage that completes when the caller has gone or the server stops} A handler that
+   * waits for something without {@link WebCallers} should then give its reply.
+   */
+  public CompletionStage<Void> endOfWait() {
+    return abandoned.acceptEither(waitsEnded, any -> {});
   }
 
   /** {@return the method and the path, such as {@code GET /alice}} */

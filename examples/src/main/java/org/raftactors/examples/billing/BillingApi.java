@@ -2,22 +2,13 @@ package org.raftactors.examples.billing;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.raftactors.ProposalResult;
-import org.raftactors.ReadLevel;
-import org.raftactors.ReadResult;
-import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.WebCallers;
+import org.raftactors.cluster.WebReply;
 import org.raftactors.examples.billing.Protocol.Cancel;
 import org.raftactors.examples.billing.Protocol.Command;
 import org.raftactors.examples.billing.Protocol.Customer;
@@ -35,10 +26,11 @@ import org.raftactors.examples.billing.Protocol.Result;
 import org.raftactors.examples.billing.Protocol.Standing;
 import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscribe;
-import org.raftactors.examples.billing.provider.HttpServer.Reply;
+import org.raftactors.http.WebCall;
+import org.raftactors.http.WebRoutes;
 
 /** Turns HTTP requests into commands and queries. A caller may repeat every request. */
-record BillingApi(RaftClient<Command, Query, Result> client) {
+record BillingApi(WebCallers<Command, Query, Result> callers) {
 
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
@@ -50,69 +42,73 @@ record BillingApi(RaftClient<Command, Query, Result> client) {
       GET /customers/ID/invoices/SUBSCRIPTION/PERIOD, with /outcome to wait for its charge
       GET /addresses/ADDRESS
       An address has 1 to 64 characters, an @ and 1 to 190 more, with no blank, control code or /.
-      An id has 1 to 64 ASCII letters, digits, - or _. Seats are from 1 to 9999, periods from 0.\
+      An id has 1 to 64 ASCII letters, digits, - or _. Seats are from 1 to 9999, periods from 0.
+      Each % needs two hex digits after it.\
       """;
 
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .addModule(new JavaTimeModule())
-          .disable(
-              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
-              SerializationFeature.FAIL_ON_EMPTY_BEANS)
-          .build();
+  private static final String REPEAT = "There is no outcome yet, so repeat the request: ";
 
-  private static final String ID = "([\\w-]{1,64})";
-  private static final String EMAIL = "([^\\p{Cc} /@]{1,64}@[^\\p{Cc} /@]{1,190})";
-  private static final String CUSTOMER = "/customers/" + ID;
-  private static final String SUBSCRIPTION = CUSTOMER + "/subscriptions/" + ID;
-  private static final String INVOICE = CUSTOMER + "/invoices/([\\w-]{1,64}/(?:0|[1-9]\\d{0,8}))";
+  private static final String ID = "[\\w-]{1,64}";
+  private static final String EMAIL = "/{email:[^\\p{Cc} @]{1,64}@[^\\p{Cc} @]{1,190}}";
+  private static final String CUSTOMER = "/customers/{customer:" + ID + "}";
+  private static final String NAME = "/{subscription:" + ID + "}";
+  private static final String SUBSCRIPTION = CUSTOMER + "/subscriptions" + NAME;
+  private static final String PLAN = "/{every:monthly|minutely}/{seats:[1-9]\\d{0,3}}";
+  private static final String INVOICE = CUSTOMER + "/invoices" + NAME + "/{period:0|[1-9]\\d{0,8}}";
 
-  /** Answers a method with a path, such as {@code GET /customers/ann}. */
-  CompletionStage<Reply> answer(String request) {
-    Matcher it;
-    try {
-      it = Pattern.compile("").matcher(new QueryStringDecoder(request).path());
-    } catch (IllegalArgumentException e) {
-      return completedStage(new Reply(400, "'" + request + "' needs two hex digits after each %."));
-    }
-    CompletionStage<Result> result;
-    if (is(it, "PUT " + CUSTOMER + "/email/" + EMAIL)) {
-      result = register(it.group(1), it.group(2));
-    } else if (is(it, "PUT " + SUBSCRIPTION + "/(monthly|minutely)/([1-9]\\d{0,3})")) {
-      ChronoUnit every = it.group(3).equals("monthly") ? ChronoUnit.MONTHS : ChronoUnit.MINUTES;
-      result = write(new Subscribe(it.group(1), it.group(2), Integer.parseInt(it.group(4)), every));
-    } else if (is(it, "DELETE " + SUBSCRIPTION)) {
-      result = write(new Cancel(it.group(1), it.group(2)));
-    } else if (is(it, "DELETE " + CUSTOMER)) {
-      result = write(new Delete(it.group(1)));
-    } else if (is(it, "GET " + CUSTOMER)) {
-      result = read(new GetCustomer(it.group(1)));
-    } else if (is(it, "GET " + SUBSCRIPTION)) {
-      result = read(new GetSubscription(it.group(1), it.group(2)));
-    } else if (is(it, "GET " + INVOICE)) {
-      result = read(new GetInvoice(it.group(1), it.group(2)));
-    } else if (is(it, "GET " + INVOICE + "/outcome")) {
-      result = readWhen(new GetInvoice(it.group(1), it.group(2)), BillingApi::hasOutcome);
-    } else if (is(it, "GET /addresses/" + EMAIL)) {
-      result = read(new GetOwner(it.group(1)));
-    } else {
-      return completedStage(new Reply(400, "'" + request + "' is not one of these:\n" + RULES));
-    }
-    return result.thenApply(BillingApi::reply).exceptionally(BillingApi::undecided);
+  WebRoutes routes() {
+    return new WebRoutes()
+        .on("PUT " + CUSTOMER + "/email" + EMAIL, this::register)
+        .on("PUT " + SUBSCRIPTION + PLAN, this::subscribe)
+        .on("DELETE " + SUBSCRIPTION, it -> write(it, new Cancel(customer(it), subscription(it))))
+        .on("DELETE " + CUSTOMER, it -> write(it, new Delete(customer(it))))
+        .on("GET " + CUSTOMER, it -> read(it, new GetCustomer(customer(it))))
+        .on(
+            "GET " + SUBSCRIPTION,
+            it -> read(it, new GetSubscription(customer(it), subscription(it))))
+        .on("GET " + INVOICE, it -> read(it, invoice(it)))
+        .on(
+            "GET " + INVOICE + "/outcome",
+            it -> readWhen(it, invoice(it), BillingApi::hasOutcome, BillingApi::reply))
+        .on("GET /addresses" + EMAIL, it -> read(it, new GetOwner(it.path("email"))))
+        .otherwise(
+            it -> completedStage(WebReply.of(400, "'" + it + "' is not one of these:\n" + RULES)));
   }
 
   /** Answers when the key of the address has granted or refused it. */
-  private CompletionStage<Result> register(String customer, String email) {
+  private CompletionStage<WebReply> register(WebCall call) {
+    String email = call.path("email");
     var claiming = new Customer(Standing.CLAIMING, email);
     var active = new Customer(Standing.ACTIVE, email);
     var refused = new Declined("the address '" + email + "' is taken");
-    return write(new Register(customer, email))
+    return write(call, new Register(customer(call), email))
         .thenCompose(
-            result ->
-                result instanceof Declined
-                    ? completedStage(result)
-                    : readWhen(new GetCustomer(customer), found -> !found.equals(claiming))
-                        .thenApply(found -> found.equals(active) ? active : refused));
+            written ->
+                written.status() != 200
+                    ? completedStage(written)
+                    : readWhen(
+                        call,
+                        new GetCustomer(customer(call)),
+                        found -> !found.equals(claiming),
+                        found -> reply(found.equals(active) ? active : refused)));
+  }
+
+  private CompletionStage<WebReply> subscribe(WebCall call) {
+    var every = call.path("every").equals("monthly") ? ChronoUnit.MONTHS : ChronoUnit.MINUTES;
+    int seats = Integer.parseInt(call.path("seats"));
+    return write(call, new Subscribe(customer(call), subscription(call), seats, every));
+  }
+
+  private static String customer(WebCall call) {
+    return call.path("customer");
+  }
+
+  private static String subscription(WebCall call) {
+    return call.path("subscription");
+  }
+
+  private static GetInvoice invoice(WebCall call) {
+    return new GetInvoice(customer(call), subscription(call) + "/" + call.path("period"));
   }
 
   private static boolean hasOutcome(Result found) {
@@ -121,29 +117,34 @@ record BillingApi(RaftClient<Command, Query, Result> client) {
         && it.status() != Status.IN_DOUBT;
   }
 
-  private CompletionStage<Result> write(Command command) {
-    return client.propose(command).thenApply(ProposalResult::resultOrThrow);
+  private CompletionStage<WebReply> write(WebCall call, Command command) {
+    return callers
+        .writeRepeatable(call, command, BillingApi::reply)
+        .thenApply(BillingApi::orRepeat);
   }
 
-  private CompletionStage<Result> read(Query query) {
-    return client.read(query, ReadLevel.LINEARIZABLE).thenApply(ReadResult::resultOrThrow);
+  private CompletionStage<WebReply> read(WebCall call, Query query) {
+    return callers.read(call, query, BillingApi::reply).thenApply(BillingApi::orRepeat);
   }
 
-  private CompletionStage<Result> readWhen(Query query, Predicate<Result> wanted) {
-    return client.readWhen(query, wanted, LONGEST_WAIT).thenApply(ReadResult::resultOrThrow);
+  private CompletionStage<WebReply> readWhen(
+      WebCall call, Query query, Predicate<Result> wanted, Function<Result, WebReply> reply) {
+    return callers
+        .readWhen(call, query, wanted, LONGEST_WAIT, reply)
+        .thenApply(BillingApi::orRepeat);
   }
 
-  private static boolean is(Matcher request, String route) {
-    return request.usePattern(Pattern.compile(route)).matches();
-  }
-
-  private static Reply reply(Result result) {
+  private static WebReply reply(Result result) {
     int status = result instanceof Declined ? 409 : result instanceof Missing ? 404 : 200;
-    return new Reply(status, JSON.valueToTree(result).toString());
+    return WebReply.of(status, result);
   }
 
-  private static Reply undecided(Throwable failure) {
-    String reason = Objects.requireNonNullElse(failure.getCause(), failure).getMessage();
-    return new Reply(504, "There is no outcome yet, so repeat the request: " + reason, 1);
+  /** Every request may be repeated, so a rejection and an unknown outcome get the same answer. */
+  private static WebReply orRepeat(WebReply reply) {
+    if (reply.status() < 500 && reply.status() != 410) {
+      return reply;
+    }
+    String reason = reply.body().toString().replace(REPEAT, "");
+    return WebReply.of(504, REPEAT + reason).withHeader("Retry-After", "1");
   }
 }

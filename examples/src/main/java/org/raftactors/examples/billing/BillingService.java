@@ -10,12 +10,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.WebCallers;
 import org.raftactors.examples.FailedMain;
-import org.raftactors.examples.billing.provider.HttpServer;
+import org.raftactors.http.WebServer;
 import org.raftactors.state.StateStore;
 
 /** Runs one node of the billing service. */
 public final class BillingService {
+
+  private static final int MAX_REQUESTS = 256;
 
   private BillingService() {}
 
@@ -33,12 +36,8 @@ public final class BillingService {
     RaftNode node = RaftNode.get(system);
     node.start(application);
 
-    var api = new BillingApi(node.client(application));
-    HttpServer.Handler handler =
-        (request, reply) ->
-            api.answer(request.method() + " " + request.uri()).thenAccept(reply::complete);
-    node.serve(
-        () -> new HttpServer(host, port, HttpServer.affordableConnections(), thread -> handler));
+    var api = new BillingApi(new WebCallers<>(node.client(application), MAX_REQUESTS));
+    node.serve(() -> WebServer.open(host, port, api.routes()));
   }
 
   static Billing billing(Config config) {

@@ -1,5 +1,6 @@
 package org.raftactors.examples.billing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,14 +8,18 @@ import static org.raftactors.examples.billing.Protocol.CODECS;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -24,14 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.WebCallers;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.billing.Protocol.Charge;
 import org.raftactors.examples.billing.Protocol.Outcome;
 import org.raftactors.examples.billing.Protocol.Settle;
-import org.raftactors.examples.billing.provider.HttpServer.Reply;
 import org.raftactors.examples.billing.provider.Provider;
 import org.raftactors.examples.billing.provider.Provider.Mode;
 import org.raftactors.examples.billing.provider.Records;
+import org.raftactors.http.WebServer;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 
@@ -57,12 +63,24 @@ class BillingHttpTest {
         .start();
   }
 
-  private static Reply ask(TestCluster cluster, String request) {
-    var api = new BillingApi(cluster.remote().client(CODECS));
+  private static WebServer open(TestCluster cluster) throws IOException {
+    var api = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 256));
+    return WebServer.open("127.0.0.1", 0, api.routes());
+  }
+
+  private CompletableFuture<HttpResponse<String>> send(WebServer server, String line) {
+    String[] words = line.split(" ", 2);
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + words[1]))
+            .method(words[0], BodyPublishers.noBody());
+    return payments.http().sendAsync(request.build(), BodyHandlers.ofString());
+  }
+
+  private HttpResponse<String> ask(WebServer server, String request) {
     return await(request)
         .atMost(Duration.ofMinutes(3))
         .pollDelay(Duration.ZERO)
-        .until(() -> cluster.await(api.answer(request)), reply -> reply.status() != 504);
+        .until(() -> send(server, request).get(), reply -> reply.statusCode() != 504);
   }
 
   @ParameterizedTest
@@ -75,35 +93,36 @@ class BillingHttpTest {
           return key.startsWith("c1/") ? mode : Mode.WORKS;
         };
     try (var provider = new Provider(port, records, modes);
-        TestCluster cluster = cluster()) {
+        TestCluster cluster = cluster();
+        WebServer server = open(cluster)) {
       for (int i = 1; i <= 40; i++) {
-        ask(cluster, "PUT /customers/c" + i + "/email/c" + i + "@example.com");
-        ask(cluster, "PUT /customers/c" + i + "/subscriptions/news/monthly/1");
+        ask(server, "PUT /customers/c" + i + "/email/c" + i + "@example.com");
+        ask(server, "PUT /customers/c" + i + "/subscriptions/news/monthly/1");
         if (i == 1) { // The failing charge is ahead of all others.
           await().atMost(Duration.ofMinutes(3)).until(() -> asked.contains("c1/news/0/0"));
         }
       }
 
       for (int i = 2; i <= 40; i++) {
-        assertThat(ask(cluster, "GET /customers/c" + i + "/invoices/news/0/outcome").text())
+        assertThat(ask(server, "GET /customers/c" + i + "/invoices/news/0/outcome").body())
             .contains("\"PAID\"");
       }
       assertThat(records.paid()).hasSize(39);
-      assertThat(ask(cluster, "GET /customers/c1/invoices/news/0").text()).contains("CHARGING");
+      assertThat(ask(server, "GET /customers/c1/invoices/news/0").body()).contains("CHARGING");
     }
   }
 
   @Test
   void api_answersEachRoute() throws Exception {
     try (var provider = new Provider(port, records, key -> Mode.WORKS);
-        TestCluster cluster = cluster()) {
+        TestCluster cluster = cluster();
+        WebServer server = open(cluster)) {
       String steps =
           """
           409 PUT /customers/ann/subscriptions/news/monthly/2 | 'ann' is not an active customer
           200 PUT /customers/ann/email/ann+bills@example.com | ACTIVE
           409 PUT /customers/bob/email/Ann+bills@example.com | is taken
           200 GET /addresses/ANN+bills%40example.com | "ann"
-          400 GET /addresses/100%@example.com | two hex digits
           400 PUT /customers/ann/subscriptions/news/monthly/0 | Seats are from 1 to 9999
           400 PUT /customers/bob/email/nobody | 'PUT /customers/bob/email/nobody'
           400 PUT /customers/bob/email/b%00b@example.com | no blank, control code or /
@@ -112,14 +131,56 @@ class BillingHttpTest {
           404 GET /customers/ann/invoices/news/1 | {}
           200 DELETE /customers/ann/subscriptions/news | "renews":false
           200 GET /customers/ann/subscriptions/news | "periods":1
+          200 GET /customers/ann/subscriptions/news | {"seats":2,"every":"MONTHS","cents":1800,"start":"2
           200 DELETE /customers/ann | {}
           200 GET /customers/ann | DELETED
           """;
       for (String step : steps.lines().toList()) {
-        Reply reply = ask(cluster, step.substring(4, step.indexOf(" | ")));
-        assertThat(reply.status()).as(step).isEqualTo(Integer.parseInt(step.substring(0, 3)));
-        assertThat(reply.text()).as(step).contains(step.substring(step.indexOf(" | ") + 3));
+        var reply = ask(server, step.substring(4, step.indexOf(" | ")));
+        assertThat(reply.statusCode()).as(step).isEqualTo(Integer.parseInt(step.substring(0, 3)));
+        assertThat(reply.body()).as(step).contains(step.substring(step.indexOf(" | ") + 3));
+        assertThat(reply.headers().allValues("Content-Type"))
+            .as(step)
+            .containsExactly(
+                reply.statusCode() == 400 ? "text/plain; charset=UTF-8" : "application/json");
       }
+      var routes = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1)).routes();
+      var badEscape = cluster.await(routes.answer("GET /addresses/100%@example.com", Map.of(), ""));
+      assertThat(badEscape.status()).isEqualTo(400);
+      assertThat(badEscape.body().toString()).contains("two hex digits");
+    }
+  }
+
+  @Test
+  void rejectedRequest_isToldToRepeat() {
+    try (TestCluster cluster = cluster()) {
+      var callers = new WebCallers<>(cluster.remote().client(CODECS), 1);
+      callers.close();
+
+      var routes = new BillingApi(callers).routes();
+      var reply = cluster.await(routes.answer("DELETE /customers/ann", Map.of(), ""));
+
+      assertThat(reply.status()).isEqualTo(504);
+      assertThat(reply.headers()).containsEntry("Retry-After", "1");
+      assertThat(reply.body().toString()).startsWith("There is no outcome yet, so repeat");
+    }
+  }
+
+  @Test
+  void waitingCaller_isToldToAskAgain_whenTheServerStops() throws Exception {
+    try (TestCluster cluster = cluster();
+        WebServer server = open(cluster);
+        var caller = new Socket("127.0.0.1", server.port())) {
+      String request = "GET /customers/ann/invoices/news/0/outcome HTTP/1.1\r\nHost: a\r\n\r\n";
+      caller.getOutputStream().write(request.getBytes(UTF_8));
+      ask(server, "GET /customers/ann"); // The server has then read the earlier request, too.
+
+      server.close();
+
+      assertThat(new String(caller.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 504")
+          .containsIgnoringCase("Retry-After: 1")
+          .endsWith("\nThere is no outcome yet, so repeat the request: this node is stopping.\n");
     }
   }
 

@@ -35,7 +35,6 @@ import org.raftactors.examples.process.NodeProcess;
  *   <li><b>The numbers of the invoices have no gaps.</b>
  * </ul>
  */
-@SuppressWarnings("try") // Closing the provider waits, and so may be interrupted.
 final class BillingChaos {
 
   private static final int DEADLINE_SECONDS = 8;

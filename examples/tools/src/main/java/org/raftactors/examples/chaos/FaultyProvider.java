@@ -11,7 +11,6 @@ import org.raftactors.examples.billing.provider.Provider.Mode;
 import org.raftactors.examples.billing.provider.Records;
 
 /** The payment provider of a run of billing. It mistreats some requests, and counts them all. */
-@SuppressWarnings("try") // Closing waits, and so may be interrupted.
 final class FaultyProvider implements AutoCloseable {
 
   /** The time after which an idempotency key is forgotten. Its charge can still be found. */
@@ -66,7 +65,7 @@ final class FaultyProvider implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
+  public void close() {
     server.close();
   }
 }
