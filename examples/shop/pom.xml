@@ -20,15 +20,16 @@
       <artifactId>raft-cluster-persistence</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Any other HTTP server would do, too. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-http</artifactId>
+    </dependency>
     <!-- These add the server for operators, the command line and the metrics. -->
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-admin</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.raftactors</groupId>
-      <artifactId>raft-cluster-http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>

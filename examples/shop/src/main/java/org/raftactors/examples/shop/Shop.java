@@ -1,21 +1,20 @@
 package org.raftactors.examples.shop;
 
-import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.sql.SQLException;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.raftactors.http.WebServer;
 
 /** One process of the shop. {@code examples/bin/shop} starts three of them. */
 public final class Shop {
-
-  private static final int HTTP_THREADS = 64;
 
   private Shop() {}
 
@@ -30,7 +29,7 @@ public final class Shop {
     }
   }
 
-  private static void serve(ActorSystem<Void> system) throws IOException, SQLException {
+  static void serve(ActorSystem<Void> system) throws IOException, SQLException {
     Config config = system.settings().config();
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(Entity.of(Cart.TYPE, entity -> new Cart(entity.getEntityId())));
@@ -38,19 +37,14 @@ public final class Shop {
     sales.start(system);
 
     int port = config.getInt("shop.http-port");
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    var threads = Executors.newFixedThreadPool(HTTP_THREADS);
-    server.setExecutor(threads);
-    server.createContext("/", new Routes(sharding, sales));
-    server.start();
-    var unused =
-        system
-            .getWhenTerminated()
-            .thenRun(
-                () -> {
-                  server.stop(0);
-                  threads.shutdownNow();
-                });
+    String host = InetAddress.getLoopbackAddress().getHostAddress();
+    WebServer server = WebServer.open(host, port, new Routes(system, sales).all());
+    // The carts still work in this phase. A node that was refused at its start has passed it.
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceUnbind(),
+            "close-server",
+            () -> CompletableFuture.runAsync(server::close).thenApply(closed -> Done.done()));
+    var unused = system.getWhenTerminated().thenRun(server::close);
   }
 }
