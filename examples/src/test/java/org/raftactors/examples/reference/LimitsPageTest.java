@@ -147,6 +147,22 @@ class LimitsPageTest {
       | Length of a frame | {RemotingGate#LEAST_FRAME_LIMIT bytes}, or the largest frame size that is configured for remoting | {LinkSettings#LEAST_FRAME_LIMIT bytes}, or remoting's `maximum-frame-size` if that is larger |
       | Unfinished frames of all connections | the [share](#the-heap) `remoting_frames`, but at least 8 MiB and four frames of the largest configured size | the share `link_frames`, but at least one frame |
 
+      ## The server for callers
+
+      This is the `WebServer` of `raft-cluster-http`. Idle connections and half-sent requests take no [place of a request](requests.md#callers-over-http). A 503 closes its connection.
+      When the server's one thread is fully busy, it prefers open connections, so in an extreme overload some new connections time out instead of getting 503.
+
+      | What | Limit | Beyond the limit |
+      |---|---|---|
+      | First line of a request | 4 KiB | 414 |
+      | Headers | {http/Connections#MOST_HEADERS} fields and 16 KiB | 431 |
+      | Body | {http/Connections#MOST_BODY_BYTES bytes} | 413 |
+      | Connections | 10,000, one for each 128 KiB of heap or 384 KiB with TLS, and half of the file descriptors | The connection that has waited longest for a request is closed. |
+      | Time without a complete request | {http/Connections#IDLE_SECONDS} s | The connection is closed. |
+      | Unfinished requests and unread replies | an eighth of the heap | The connections with the oldest of them are closed. |
+      | Requests under way | another eighth | Large requests get 503. |
+      | Time for requests under way at a stop | 8 s | 504 |
+
       ## The server for operators
 
       | What | Limit | Beyond the limit |

@@ -11,11 +11,9 @@ import org.raftactors.examples.wallet.Wallet.Result;
 import org.raftactors.http.WebCall;
 import org.raftactors.http.WebRoutes;
 
-// #api
 /** Turns HTTP requests into commands and queries, and their results into replies. */
 public record WalletRoutes(WebCallers<Command, String, Result> callers) {
 
-  private static final String NAME = "[\\w-]{1,64}";
   private static final String REUSED =
       "This Idempotency-Key was used for another request of this account.";
   private static final String RULES =
@@ -24,6 +22,10 @@ public record WalletRoutes(WebCallers<Command, String, Result> callers) {
       Use GET /ACCOUNT, or POST /ACCOUNT/ACTION/CENTS with deposit, withdraw or transfer/ACCOUNT.
       An account has 1 to 64 ASCII letters, digits, - or _. The cents have 1 to 9 digits.\
       """;
+
+  // #api
+  private static final String NAME = "[\\w-]{1,64}";
+  private static final String ACCOUNT = "/{account:" + NAME + "}";
 
   /** The web has its own records, so that its JSON and the stored commands can change apart. */
   record Order(String action, int cents, Optional<String> to) {
@@ -42,31 +44,15 @@ public record WalletRoutes(WebCallers<Command, String, Result> callers) {
   record Account(long balance) {}
 
   public WebRoutes all() {
-    String account = "/{account:" + NAME + "}";
-    String cents = "/{cents:\\d{1,9}}";
-    return new WebRoutes()
-        .on("POST " + account, this::order)
-        .on("GET " + account + "/json", it -> callers.read(it, it.path("account"), this::json))
-        .on("GET " + account, it -> callers.read(it, it.path("account"), this::text))
-        .on("POST " + account + "/{action:deposit|withdraw}" + cents, it -> plain(it, ""))
-        .on(
-            "POST " + account + "/{action:transfer}/{to:" + NAME + "}" + cents,
-            it -> plain(it, it.path("to")))
-        .otherwise(it -> completedFuture(WebReply.of(400, "'" + it + RULES)));
+    return textRoutes()
+        .on("POST " + ACCOUNT, this::order)
+        .on("GET " + ACCOUNT + "/json", it -> callers.read(it, it.path("account"), this::json));
   }
 
   private CompletionStage<WebReply> order(WebCall call) {
     Order it = call.json(Order.class);
     return callers.write(
         call, command(call, it.action(), it.to().orElse(""), it.cents()), this::json);
-  }
-
-  /** These routes ignore a query and a body, so a retry may have others. */
-  private CompletionStage<WebReply> plain(WebCall call, String to) {
-    Command command = command(call, call.path("action"), to, Integer.parseInt(call.path("cents")));
-    return callers
-        .write(call.withIdContent(call.toString()), command, this::text)
-        .thenApply(reply -> reply.status() == 422 ? WebReply.of(422, REUSED) : reply);
   }
 
   private static Command command(WebCall call, String action, String to, int cents) {
@@ -81,8 +67,28 @@ public record WalletRoutes(WebCallers<Command, String, Result> callers) {
     return WebReply.of(result.accepted() ? 200 : 409, new Account(result.balance()));
   }
 
+  // #api
+
+  private WebRoutes textRoutes() {
+    String cents = "/{cents:\\d{1,9}}";
+    return new WebRoutes()
+        .on("GET " + ACCOUNT, it -> callers.read(it, it.path("account"), this::text))
+        .on("POST " + ACCOUNT + "/{action:deposit|withdraw}" + cents, it -> plain(it, ""))
+        .on(
+            "POST " + ACCOUNT + "/{action:transfer}/{to:" + NAME + "}" + cents,
+            it -> plain(it, it.path("to")))
+        .otherwise(it -> completedFuture(WebReply.of(400, "'" + it + RULES)));
+  }
+
+  /** These routes ignore a query and a body, so a retry may have others. */
+  private CompletionStage<WebReply> plain(WebCall call, String to) {
+    Command command = command(call, call.path("action"), to, Integer.parseInt(call.path("cents")));
+    return callers
+        .write(call.withIdContent(call.toString()), command, this::text)
+        .thenApply(reply -> reply.status() == 422 ? WebReply.of(422, REUSED) : reply);
+  }
+
   private WebReply text(Result result) {
     return WebReply.of(result.accepted() ? 200 : 409, "balance " + result.balance());
   }
 }
-// #api

@@ -13,7 +13,6 @@ import org.raftactors.http.WebServer;
 import org.raftactors.security.Security;
 import org.slf4j.LoggerFactory;
 
-// #service
 /** Runs one node of the wallet, with an HTTP server that listens while the node can serve. */
 public final class WalletService {
 
@@ -61,6 +60,7 @@ public final class WalletService {
     if (maxRequests < 1) {
       throw new ConfigException.BadValue("http-max-requests", maxRequests + " is less than 1");
     }
+    // #service
     RaftNode node = RaftNode.get(system);
     var application = Wallet.application(system);
     node.start(application);
@@ -73,6 +73,6 @@ public final class WalletService {
         () ->
             WebServer.open(
                 host, port, routes, security.httpsEngines("http-tls.certificate", "http-tls.key")));
+    // #service
   }
 }
-// #service
