@@ -187,7 +187,7 @@ final class EntryEvents {
       boolean isDivided =
           body.packet() != null
               && failed.place() > 0
-              && thrown.startsWith(Changes.OutcomeTooLargeException.class.getName());
+              && thrown.startsWith(Changes.OutcomeTooLargeException.STORED_NAME);
       return isDivided
           ? null
           : new Ending(Outcome.FAILED, cause, thrown.equals(cause) ? "" : thrown);

@@ -59,6 +59,13 @@ public final class Changes {
   public static final class OutcomeTooLargeException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
+    /**
+     * The log holds this name, and the history looks for it. It stays if the class moves, and is in
+     * two parts so that a replacement of the package's name misses it.
+     */
+    public static final String STORED_NAME =
+        "org.raftactors" + ".recording.Changes$OutcomeTooLargeException";
+
     public OutcomeTooLargeException() {
       this(null);
     }

@@ -154,6 +154,22 @@ class HistoryScanTest {
   }
 
   @Test
+  void deliveryThatWasTooLargeAsAWhole_isNoFailure() {
+    List<Letter> letters =
+        List.of(
+            Letter.none("bob", "ann").followedBy(1, bytes("ann:large")),
+            Letter.none("cid", "ann").followedBy(1, bytes("ann:larger")));
+    var tooLarge =
+        new Failure.Caused(
+            FailureCause.COMMAND_FAILED, Changes.OutcomeTooLargeException.STORED_NAME);
+    record(
+        new HostedEntry.Plain(POSITION, Body.carrying(Packet.Kind.DELIVER, letters)),
+        new Verdict.Failed(1, tooLarge));
+
+    assertThat(history()).isEmpty();
+  }
+
+  @Test
   void answersToOneCall_showOnlyTheFirst() {
     for (String answer : List.of("ann:first", "ann:second")) {
       List<Letter> outcomes =

@@ -471,10 +471,12 @@ public final class Evaluation<C, R> {
     }
     // A relay divides the messages that are too large only together, so none of them has failed.
     boolean isDivisible = request.body().packet() != null && place > 0;
-    if (!(isDivisible && thrown instanceof Changes.OutcomeTooLargeException)) {
+    boolean isTooLarge = thrown instanceof Changes.OutcomeTooLargeException;
+    if (!(isDivisible && isTooLarge)) {
       applier.failed(thrown, request.read.entry(), running);
     }
-    String exception = thrown.getClass().getName();
+    String exception =
+        isTooLarge ? Changes.OutcomeTooLargeException.STORED_NAME : thrown.getClass().getName();
     return CodecException.adviceIn(thrown)
         .map(CodecException::withSimpleNames)
         .map(advice -> threw(place, exception + ": " + advice))
