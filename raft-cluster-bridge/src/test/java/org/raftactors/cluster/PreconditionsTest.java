@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -15,8 +16,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.settings.NodePlugins;
+import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 class PreconditionsTest {
@@ -100,7 +104,33 @@ class PreconditionsTest {
     expectRefusal(
         "raft-actors.partition.journal-plugin-id = some.other",
         "raft-actors.partition.journal-plugin-id = some.other",
-        NodePlugins.JOURNAL);
+        NodePlugins.JOURNAL,
+        "use a RaftGroup");
+  }
+
+  @Test
+  void otherClassOfAPlugin_isDoubted() {
+    String journal = NodePlugins.JOURNAL + ".class = com.example.Journal";
+    String reader = RocksDbStores.READ_JOURNAL_PLUGIN_ID + ".class = com.example.Reader";
+
+    assertThat(doubtsAbout(journal, reader))
+        .satisfiesExactlyInAnyOrder(
+            doubt -> assertThat(doubt).contains(journal, "use a RaftGroup"),
+            doubt -> assertThat(doubt).contains(reader));
+  }
+
+  private List<String> doubtsAbout(String... settings) {
+    var config = NodeConfigs.of("n1", roster, directory, settings);
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "conditions", config);
+    try {
+      Preconditions.check(system, NodeSettings.read(config));
+      return LastingProblems.get(system).list(Optional.empty()).stream()
+          .map(Object::toString)
+          .filter(text -> text.contains(".class = "))
+          .toList();
+    } finally {
+      ActorTestKit.shutdown(system, RealCluster.LONG);
+    }
   }
 
   @Test

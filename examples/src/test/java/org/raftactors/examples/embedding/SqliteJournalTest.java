@@ -42,8 +42,13 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftGroup;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.Retry;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -269,6 +274,44 @@ class SqliteJournalTest {
       awaitVisits(replica, visits);
     }
     assertThat(visit()).isEqualTo(visits + 1);
+  }
+
+  private RaftClient<String, String, Long> startGroup() {
+    var group =
+        RaftGroup.of(
+            system,
+            "counters",
+            3,
+            RaftApplication.of(Counters.CODECS, partition -> new Counters()));
+    for (int number = 1; number <= 3; number++) {
+      var replica = group.replica(number, PartitionSettings.of(system), LOG_STORE);
+      system.systemActorOf(replica, "counters-" + number, Props.empty());
+    }
+    return group.client();
+  }
+
+  private static long visit(RaftClient<String, String, Long> client, int number) {
+    RequestId id = RequestId.forCommand("visit-" + number);
+    return Retry.commit(unused -> client.proposeOnce(NAME, id)).result();
+  }
+
+  @Test
+  void group_keepsItsStateAndItsRequestIds_afterARestart() throws Exception {
+    createTables(url);
+    var client = startGroup();
+    for (int number = 1; number <= 25; number++) {
+      assertThat(visit(client, number)).isEqualTo(number);
+    }
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> count("event_journal WHERE sequence_number = 1") == 0);
+    assertThat(count("event_journal")).isPositive();
+
+    restart();
+
+    var next = startGroup();
+    assertThat(visit(next, 25)).isEqualTo(25);
+    assertThat(visit(next, 26)).isEqualTo(26);
   }
 
   @Test

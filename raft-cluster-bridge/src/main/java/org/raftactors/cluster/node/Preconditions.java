@@ -16,6 +16,7 @@ import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,9 @@ public final class Preconditions {
     Consumer<String> doubts = text -> LastingProblems.get(system).doubtSetting(LOG, text);
     checkCompression(system.settings().config(), doubts);
     checkStoreQueue(system.settings().config(), doubts);
+    if (NodeEnvironment.of(system).stores() == NodeEnvironment.real().stores()) {
+      checkPlugins(system.settings().config(), doubts);
+    }
     HostCluster.checkRole(system.settings().config());
     HostCluster.warnings(system.settings().config()).forEach(LOG::warn);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
@@ -57,6 +61,20 @@ public final class Preconditions {
               + " they were set. Give it to ConfigFactory.load(...) instead of putting it before"
               + " what that returns, or set them under %s and %s, too";
       doubts.accept(text.formatted(missed, NodePlugins.JOURNAL, NodePlugins.SNAPSHOT));
+    }
+  }
+
+  /** No refusal: earlier releases start with any class, and it may wrap the library's own. */
+  private static void checkPlugins(Config config, Consumer<String> doubts) {
+    String text =
+        "%s.class = %s should be the library's RocksDB plugin: a node deletes, sends and recovers"
+            + " its logs through its own store, so it can lose data with another plugin. %s";
+    for (String plugin :
+        List.of(NodePlugins.JOURNAL, NodePlugins.SNAPSHOT, RocksDbStores.READ_JOURNAL_PLUGIN_ID)) {
+      String type = config.getString(plugin + ".class");
+      if (!type.startsWith(RocksDbStores.class.getPackageName() + ".")) {
+        doubts.accept(text.formatted(plugin, type, StorageSettings.OTHER_JOURNALS));
+      }
     }
   }
 

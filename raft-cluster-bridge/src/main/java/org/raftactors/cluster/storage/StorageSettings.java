@@ -19,6 +19,10 @@ import org.raftactors.snapshot.LocalSnapshotStore;
  */
 public final class StorageSettings {
 
+  /** Ends each message about a node with another journal. */
+  public static final String OTHER_JOURNALS =
+      "For a log in another journal, such as SQLite, use a RaftGroup instead of a node";
+
   private static final String PARTITION = "raft-actors.partition.";
   private static final String SNAPSHOT_DIRECTORY = PARTITION + "snapshot-directory";
 
@@ -141,7 +145,8 @@ public final class StorageSettings {
               + " must be empty or "
               + plugin
               + " on a node: the identity of its store is what protects the cluster from a node"
-              + " that lost its data");
+              + " that lost its data. "
+              + OTHER_JOURNALS);
     }
     return config.withValue(path, ConfigValueFactory.fromAnyRef(plugin));
   }
