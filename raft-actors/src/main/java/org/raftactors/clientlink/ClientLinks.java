@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,6 +21,7 @@ import org.raftactors.Read;
 import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.RaftSerializer;
+import org.raftactors.link.LinkFactory;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.pekko.DivertedRef;
 import org.raftactors.process.ProcessEnvironment;
@@ -94,20 +94,11 @@ public final class ClientLinks implements Extension {
     return leaderNews;
   }
 
-  /**
-   * Takes in the accepted hello of another node, which runs at an address of remoting.
-   *
-   * @param ownLinks gives the links of this system at the first hello
-   */
-  public void heard(
-      String self,
-      String node,
-      Address at,
-      Optional<Offer> offer,
-      Supplier<ReplicaLinks> ownLinks) {
+  /** Takes in the accepted hello of another node, which runs at an address of remoting. */
+  public void heard(String self, String node, Address at, Optional<Offer> offer) {
     ReplicaLinks own = links;
     if (own == null) {
-      own = ownLinks.get();
+      own = LinkFactory.of(ProcessEnvironment.of(system)).apply(system);
       own.receiveClientFrames(this::receive);
       links = own;
     }

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.calls.attempts.Attempts;
-import org.raftactors.link.LinksOfSystem;
+import org.raftactors.link.LinkFactory;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -77,7 +77,7 @@ public record ReplicaEnvironment(
         () -> new SplittableRandom(process.secureRandom().nextLong()),
         cause -> {},
         SnapshotLimits::get,
-        LinksOfSystem::get,
+        LinkFactory.of(process),
         Tenancies.of(process),
         new DecodingPace(ReplicaClock.of(process)::nanos),
         Attempts::get,

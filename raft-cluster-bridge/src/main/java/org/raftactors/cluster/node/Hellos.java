@@ -32,7 +32,6 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.format.Feature;
-import org.raftactors.link.ReplicaLinks;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 
@@ -72,7 +71,6 @@ final class Hellos {
   private final Presence presence;
   private final Sleepers sleepers;
   private final ClientLinks links;
-  private final Supplier<ReplicaLinks> ownLinks;
   private final StoreTeller stores;
   private final Map<String, Other> others = new TreeMap<>();
   private @Nullable ClusterMap othersOf;
@@ -99,7 +97,6 @@ final class Hellos {
       NodeState state,
       Sleepers sleepers,
       ClientLinks links,
-      Supplier<ReplicaLinks> ownLinks,
       long run,
       StoreTeller stores) {
     this.log = log;
@@ -116,7 +113,6 @@ final class Hellos {
     this.presence = state.presence();
     this.sleepers = sleepers;
     this.links = links;
-    this.ownLinks = ownLinks;
     this.following = new Following(log, addresses, state);
   }
 
@@ -379,7 +375,7 @@ final class Hellos {
         Other other = others().get(from);
         if (other != null && !isElsewhere(hello)) {
           Optional<ClientLinks.Offer> offer = hello.signal().flatMap(Connections.Signal::link);
-          links.heard(self, from, addresses.of(other.node()), offer, ownLinks);
+          links.heard(self, from, addresses.of(other.node()), offer);
           presence.linked(new NodeId(from), links.lossOfLink(offer));
         }
         presence.ignored().accepted(from, hostAndPort(hello));

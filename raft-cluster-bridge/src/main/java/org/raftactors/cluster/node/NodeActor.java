@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
@@ -125,7 +124,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             setup.state(),
             sleepers,
             ClientLinks.get(context.getSystem()),
-            () -> ReplicaEnvironment.of(context.getSystem()).links().apply(context.getSystem()),
             run,
             (to, address, answered) -> rollbackGuard.news(to, address, answered, now()));
     this.joiner = new ClusterJoiner(context, setup, presence);

@@ -14,7 +14,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
@@ -62,7 +61,6 @@ class HellosTest {
         state,
         new Sleepers(settings.self(), settings.sleep(), state::map),
         ClientLinks.get(kit.system()),
-        () -> ReplicaEnvironment.of(kit.system()).links().apply(kit.system()),
         1,
         (to, address, answered) -> news(address));
   }

@@ -39,6 +39,7 @@ import org.raftactors.cluster.nodesim.state.DiskLedgers;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.link.LinkFactory;
 import org.raftactors.state.StateStore;
 
 /** The program on a simulated machine: an actor system with a real node and a real client. */
@@ -136,6 +137,7 @@ public final class NodeProcess implements Caller {
                 .withStores(stores)
                 .withMembership(membership)
                 .withArchives(machine.archives()));
+    process.shared(LinkFactory.class, () -> any -> endpoint().links());
     process.shared(ReplicaEnvironment.class, this::replicaEnvironment);
     system = SimulatedSystems.start(process, endpoint.address().system(), config, endpoint);
     endpoint.serve(system);
@@ -172,7 +174,7 @@ public final class NodeProcess implements Caller {
         standard.electionRandom(),
         machine::replicaEnded,
         standard.limits(),
-        any -> endpoint.links(),
+        standard.links(),
         standard.tenancies(),
         standard.decoding(),
         standard.attempts(),
