@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -76,8 +77,11 @@ final class NodeRunner implements SmartLifecycle, ApplicationRunner, Ordered {
     try {
       Objects.requireNonNull(serving, "the node was stopped while it started").join();
     } catch (CompletionException e) {
+      if (!isRunning()) { // The context is being closed, which Spring must not report as a failure.
+        throw new SpringApplication.AbandonedRunException();
+      }
       var reason = CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
-      boolean mayPass = reason instanceof RaftNode.NotStarted why ? why.mayPass() : !isRunning();
+      boolean mayPass = reason instanceof RaftNode.NotStarted why && why.mayPass();
       throw new StartFailure(Objects.requireNonNullElse(e.getCause(), e), mayPass);
     }
     var unused = checks.scheduleWithFixedDelay(this::checkOrLog, 1, 1, TimeUnit.SECONDS);
