@@ -54,7 +54,7 @@ final class BodyAdvice extends RequestBodyAdviceAdapter {
     return body;
   }
 
-  private void requireLength(long bytes) {
+  void requireLength(long bytes) {
     if (bytes > maxBytes) {
       String rule = " bytes, as raft-actors.spring.max-body-bytes says.";
       throw new Requests.Refusal(413, "The body must have at most " + maxBytes + rule);

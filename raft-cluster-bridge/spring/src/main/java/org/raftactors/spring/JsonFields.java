@@ -30,7 +30,7 @@ final class JsonFields {
 
   private JsonFields() {}
 
-  /** Refuses a record that lacks a component, unless that is optional, and a cut-off fraction. */
+  /** Refuses a missing component that is not optional, and a fraction for a whole number. */
   static void requireAll(Object body, byte[] json) {
     if (body instanceof Record || body instanceof Collection || body instanceof Map) {
       try {

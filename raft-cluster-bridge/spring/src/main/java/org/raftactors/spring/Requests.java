@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
-import org.springframework.http.server.ServletServerHttpRequest;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -88,21 +88,27 @@ final class Requests {
   private static byte[] body(HttpServletRequest servlet) {
     var context = Objects.requireNonNull(RequestContextUtils.findWebApplicationContext(servlet));
     BodyAdvice bodies = context.getBean(BodyAdvice.class);
-    if (servlet.getAttribute(BODY) instanceof byte[] kept) {
+    String type = Objects.toString(servlet.getContentType(), "").toLowerCase(Locale.ROOT);
+    boolean isForm = type.startsWith("application/x-www-form-urlencoded");
+    if (servlet.getAttribute(BODY) instanceof byte[] kept && (kept.length > 0 || !isForm)) {
       return bodies.bounded(kept);
     }
-    String type = Objects.toString(servlet.getContentType(), "").toLowerCase(Locale.ROOT);
     if (type.startsWith("multipart/")) {
       throw new Refusal(415, "A request with the header " + ID + " cannot have several parts.");
     }
+    long length = servlet.getContentLengthLong();
+    bodies.requireLength(length);
     try {
-      InputStream rest = new ServletServerHttpRequest(servlet).getBody();
-      boolean isSent =
-          servlet.getContentLengthLong() > 0 || servlet.getHeader("Transfer-Encoding") != null;
-      boolean isForm = type.startsWith("application/x-www-form-urlencoded");
-      boolean wasRead = isSent && !isForm && servlet.getInputStream().isFinished();
-      byte[] body = bodies.bounded(bodies.read(rest));
-      if (wasRead || (!isForm && body.length < servlet.getContentLengthLong())) {
+      if (isForm) {
+        // The server or a filter reads most forms itself, and keeps only their fields.
+        byte[] fields = fields(servlet).getBytes(UTF_8);
+        byte[] unread = bodies.read(servlet.getInputStream());
+        return bodies.bounded(unread.length > 0 ? unread : fields);
+      }
+      boolean isSent = length > 0 || servlet.getHeader("Transfer-Encoding") != null;
+      boolean wasRead = isSent && servlet.getInputStream().isFinished();
+      byte[] body = bodies.bounded(bodies.read(servlet.getInputStream()));
+      if (wasRead || body.length < length) {
         throw new IllegalStateException(
             "The body has been read, so RaftHttp cannot tell a retry from another request. Take the"
                 + " body as a parameter with @RequestBody");
@@ -111,5 +117,16 @@ final class Requests {
     } catch (IOException e) {
       throw new Refusal(400, "The body could not be read: " + e);
     }
+  }
+
+  /** Part of the stored format, because a partition keeps a hash of this text with each id. */
+  private static String fields(HttpServletRequest servlet) {
+    var text = new StringJoiner("&");
+    for (var field : new TreeMap<>(servlet.getParameterMap()).entrySet()) {
+      for (String value : field.getValue()) {
+        text.add(UriUtils.encode(field.getKey(), UTF_8) + "=" + UriUtils.encode(value, UTF_8));
+      }
+    }
+    return text.toString();
   }
 }

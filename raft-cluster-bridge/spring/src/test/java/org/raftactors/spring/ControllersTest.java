@@ -64,6 +64,8 @@ class ControllersTest {
     assertThat(first.headers().firstValue("Location")).contains("/x");
     assertThat(answer("/form", "name=form&by=1", FORM)).isEqualTo("201 é1");
     assertThat(answer("/form", "name=form&by=2", FORM)).startsWith("422 ");
+    assertThat(answer("/form?name=query", "by=1", FORM)).isEqualTo("201 é1");
+    assertThat(answer("/form?name=query", "by=2", FORM)).startsWith("422 ");
     assertThat(answer("/unread", "a", ID, "1")).startsWith("200 ");
     assertThat(answer("/unread", "b", ID, "1")).startsWith("422 ");
   }

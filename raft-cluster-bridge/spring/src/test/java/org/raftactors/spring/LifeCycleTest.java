@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -67,12 +66,16 @@ class LifeCycleTest {
 
   /** Notes whether the node still ran when Spring closed a bean on which the node depends. */
   static final class Pool implements AutoCloseable {
-    final AtomicReference<RaftNode> node = new AtomicReference<>();
+    final RaftNode node;
     final CompletableFuture<Boolean> wasLive = new CompletableFuture<>();
+
+    Pool(RaftNode node) {
+      this.node = node;
+    }
 
     @Override
     public void close() {
-      wasLive.complete(node.get().live().toCompletableFuture().join());
+      wasLive.complete(node.live().toCompletableFuture().join());
     }
   }
 
@@ -84,9 +87,7 @@ class LifeCycleTest {
 
     @Bean
     Pool pool(RaftNode node) {
-      var pool = new Pool();
-      pool.node.set(node);
-      return pool;
+      return new Pool(node);
     }
 
     @Bean
