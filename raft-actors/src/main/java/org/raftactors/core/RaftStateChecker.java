@@ -1,6 +1,7 @@
 package org.raftactors.core;
 
 import org.raftactors.core.invariant.Invariant;
+import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.membership.Configurations;
 import org.raftactors.core.write.DurableState;
@@ -8,7 +9,8 @@ import org.raftactors.core.write.HardState;
 
 /**
  * The shape of a legal state, checked after every step, also in production: a few comparisons of
- * numbers. One method for each property, named as in the paper where it has a name there.
+ * numbers. One method for each property, named as in the paper where it has a name there. The
+ * checks of each step use no lambda, which only the second compiler would not allocate.
  */
 final class RaftStateChecker {
 
@@ -78,18 +80,20 @@ final class RaftStateChecker {
   private void leaderIsAppendOnly() {
     boolean stillLeader =
         previouslyLeader && state.isLeader() && previousHardState.term() == state.term();
-    Invariant.check(
-        !stillLeader || state.log.lastIndex() >= previousLastIndex,
-        () -> "leader cut its log from " + previousLastIndex + " to " + state.log.lastIndex());
-    Invariant.check(
-        !state.isLeader() || state.self.equals(state.hardState().votedFor()),
-        () -> "leads term " + state.term() + " without its own vote");
+    if (stillLeader && state.log.lastIndex() < previousLastIndex) {
+      throw new InvariantViolation(
+          "leader cut its log from " + previousLastIndex + " to " + state.log.lastIndex());
+    }
+    if (state.isLeader() && !state.self.equals(state.hardState().votedFor())) {
+      throw new InvariantViolation("leads term " + state.term() + " without its own vote");
+    }
   }
 
   private void commitIsMonotonic() {
-    Invariant.check(
-        state.commitIndex() >= previousCommitIndex,
-        () -> "commit index went from " + previousCommitIndex + " to " + state.commitIndex());
+    if (state.commitIndex() < previousCommitIndex) {
+      throw new InvariantViolation(
+          "commit index went from " + previousCommitIndex + " to " + state.commitIndex());
+    }
   }
 
   private void positionsAreOrdered() {
@@ -98,43 +102,37 @@ final class RaftStateChecker {
     long handed = applying.handedIndex();
     long commit = state.commitIndex();
     long last = state.log.lastIndex();
-    Invariant.check(
+    boolean isOrdered =
         (base <= applied
                 || state.machine.isStarting()
                 || installation.isInstalling()
                 || state.isStateMissing())
             && applied <= handed
             && handed <= Math.min(commit, state.pipeline.durableIndex())
-            && commit <= last,
-        () ->
-            "out of order: base "
-                + base
-                + ", applied "
-                + applied
-                + ", handed over "
-                + handed
-                + ", committed "
-                + commit
-                + ", durable "
-                + state.pipeline.durableIndex()
-                + ", last "
-                + last);
+            && commit <= last;
+    if (!isOrdered) {
+      throw new InvariantViolation(
+          "out of order: base %s, applied %s, handed over %s, committed %s, durable %s, last %s"
+              .formatted(base, applied, handed, commit, state.pipeline.durableIndex(), last));
+    }
   }
 
   private void nothingIsAheadOfMemory() {
     long durable = state.pipeline.durableIndex();
     long started = state.pipeline.startedIndex();
     long last = state.log.lastIndex();
-    Invariant.check(
-        durable <= started && started <= last,
-        () -> "durable " + durable + ", started " + started + ", last " + last);
-    Invariant.check(
-        state.log.firstInMemory() <= Math.max(durable, state.log.terms().baseIndex()) + 1,
-        () -> "entries from " + (durable + 1) + " are neither durable nor in memory");
-    Invariant.check(
-        state.log.last().term() <= state.term()
-            && state.pipeline.durableState().term() <= state.term(),
-        () -> "term " + state.term() + " is behind the log " + state.log.last());
+    if (durable > started || started > last) {
+      throw new InvariantViolation(
+          "durable " + durable + ", started " + started + ", last " + last);
+    }
+    if (state.log.firstInMemory() > Math.max(durable, state.log.terms().baseIndex()) + 1) {
+      throw new InvariantViolation(
+          "entries from " + (durable + 1) + " are neither durable nor in memory");
+    }
+    if (Math.max(state.log.last().term(), state.pipeline.durableState().term()) > state.term()) {
+      throw new InvariantViolation(
+          "term " + state.term() + " is behind the log " + state.log.last());
+    }
   }
 
   /**

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -466,20 +465,15 @@ final class Replication {
   }
 
   void checkInvariants() {
-    for (Map.Entry<ReplicaId, Progress> entry : followers.entrySet()) {
-      Progress progress = entry.getValue();
-      Invariant.check(
-          progress.matchIndex() < progress.nextIndex()
-              && progress.matchIndex() <= state.log.lastIndex(),
-          () ->
-              "progress of "
-                  + entry.getKey()
-                  + ": match "
-                  + progress.matchIndex()
-                  + ", next "
-                  + progress.nextIndex()
-                  + ", last "
-                  + state.log.lastIndex());
+    followers.forEach(this::checkProgress);
+  }
+
+  private void checkProgress(ReplicaId follower, Progress progress) {
+    long match = progress.matchIndex();
+    if (match >= progress.nextIndex() || match > state.log.lastIndex()) {
+      throw new InvariantViolation(
+          "progress of %s: match %s, next %s, last %s"
+              .formatted(follower, match, progress.nextIndex(), state.log.lastIndex()));
     }
   }
 

@@ -1,6 +1,5 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +52,8 @@ final class PersistenceIdStates {
 
   /** Only between batches: a state may be ahead of the database until its batch is written. */
   void trim() {
-    Iterator<PersistenceIdState> eldestFirst = byPersistenceId.values().iterator();
-    for (int excess = byPersistenceId.size() - capacity; excess > 0; excess--) {
-      eldestFirst.next();
-      eldestFirst.remove();
+    while (byPersistenceId.size() > capacity) {
+      byPersistenceId.remove(byPersistenceId.keySet().iterator().next());
     }
   }
 
