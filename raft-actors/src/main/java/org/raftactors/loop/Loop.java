@@ -45,8 +45,8 @@ final class Loop {
   /** The time after which a slice of a round begins no further turn. */
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** A round gets a further slice while more tasks than this wait. */
-  private static final int BACKLOG = 32;
+  /** While more tasks than this wait, a round gets a further slice, and makes no sync itself. */
+  static final int BACKLOG = 32;
 
   /** The time after which a round begins no further slice. */
   private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -153,7 +153,7 @@ final class Loop {
       steps.add(step);
     }
     wake();
-    return !stopped;
+    return !stopped || !steps.remove(step);
   }
 
   private void wake() {
@@ -252,11 +252,7 @@ final class Loop {
   }
 
   private boolean hasWork() {
-    return hasTasks() || !writes.isEmpty() || !syncs.isEmpty();
-  }
-
-  boolean hasTasks() {
-    return !tasks.isEmpty() || !applicationTasks.isEmpty();
+    return !tasks.isEmpty() || !applicationTasks.isEmpty() || !writes.isEmpty() || !syncs.isEmpty();
   }
 
   private void select() {
@@ -331,15 +327,20 @@ final class Loop {
   private boolean runTasks() {
     long began = System.nanoTime();
     while (runSlice()) {
-      if (!hasBacklog() || System.nanoTime() - began >= LONGEST_ROUND_NANOS) {
+      if (!hasBacklog(tasks) || System.nanoTime() - began >= LONGEST_ROUND_NANOS) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean hasBacklog() {
-    return !tasks.isEmpty() && tasks.stream().skip(BACKLOG).findAny().isPresent();
+  /** Tells whether more tasks wait than a few busy partitions cause. */
+  boolean hasBacklog() {
+    return hasBacklog(tasks) || hasBacklog(applicationTasks);
+  }
+
+  private static boolean hasBacklog(Queue<Runnable> queue) {
+    return !queue.isEmpty() && queue.stream().skip(BACKLOG).findAny().isPresent();
   }
 
   /** Returns false if another thread has taken the loop over. */

@@ -94,10 +94,13 @@ public final class Loops {
     return own != null && own.offerSync(sync);
   }
 
-  /** Tells whether no task waits for the caller's loop, and the loop survives a hanging sync. */
+  /**
+   * Tells whether few tasks wait for the caller's loop, and the loop survives a hanging sync. What
+   * arrives during the sync shares the next round, so a busy loop makes larger batches.
+   */
   public static boolean hasTimeToSync() {
     Loop own = Loop.current();
-    return own != null && !own.hasTasks() && !own.isOutOfThreads();
+    return own != null && !own.hasBacklog() && !own.isOutOfThreads();
   }
 
   /**

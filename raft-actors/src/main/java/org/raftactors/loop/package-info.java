@@ -27,8 +27,8 @@
  * <h2>Rounds and threads</h2>
  *
  * <p>A round runs mailboxes for up to a millisecond, or for up to ten milliseconds while many
- * replicas wait for their turn. A loop leaves the sync to the store's thread if it has more work,
- * or if batches are large or slow ({@code LoopWrites}). Without work, it sleeps in its selector. A
+ * replicas wait for their turn. A loop leaves the sync to the store's thread if many tasks wait, or
+ * if batches are large or slow ({@code LoopWrites}). Without work, it sleeps in its selector. A
  * mailbox runs on the loop that wakes it, and a loop with a backlog shares it with the sleeping
  * loops.
  *

@@ -187,8 +187,9 @@ class LoopsTest {
     assertThat(steps).containsExactly("turn", "write");
   }
 
-  @Test
-  void sync_runsOnceAndKnowsOfWaitingTasks_afterTheWrites() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, Loop.BACKLOG, Loop.BACKLOG + 1})
+  void sync_runsOnceAndKnowsOfABacklog_afterTheWrites(int waiting) throws IOException {
     Loops loops = start(1);
     List<String> steps = new CopyOnWriteArrayList<>();
     Runnable sync = () -> steps.add("sync, with time: " + Loops.hasTimeToSync());
@@ -203,6 +204,9 @@ class LoopsTest {
               () -> {
                 steps.add("write");
                 loops.execute(0, secondRound);
+                for (int i = 1; i < waiting; i++) {
+                  loops.execute(0, () -> {});
+                }
               });
         });
     until(() -> steps.size() >= 5);
@@ -210,7 +214,7 @@ class LoopsTest {
         .containsExactly(
             "asked: true",
             "write",
-            "sync, with time: false",
+            "sync, with time: " + (waiting <= Loop.BACKLOG),
             "asked again: true",
             "sync, with time: true");
   }
@@ -515,6 +519,20 @@ class LoopsTest {
   @SuppressWarnings("unchecked")
   private static <T extends Exception> void throwAsScalaDoes(Exception checked) throws T {
     throw (T) checked;
+  }
+
+  @Test
+  void write_runsOnce_afterTheLoopsWereStopped() throws Exception {
+    Loops loops = start(1);
+    AtomicInteger runs = new AtomicInteger();
+    loops.execute(
+        0,
+        () -> {
+          loops.stop();
+          Loops.writeAfterRound(runs::incrementAndGet);
+        });
+    assertThat(loops.awaitEnd(CEILING.toNanos())).isTrue();
+    assertThat(runs).hasValue(1);
   }
 
   @Test

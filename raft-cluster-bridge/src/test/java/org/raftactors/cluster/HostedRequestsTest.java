@@ -64,6 +64,20 @@ class HostedRequestsTest {
   }
 
   @Test
+  void requestsOfACallback_areAnswered_whileItWaitsForThem() {
+    RaftSession<String, String> session = client.renewingSession();
+    var last =
+        session
+            .propose("waits", "x")
+            .thenApply(
+                first -> {
+                  var unused = session.propose("waits", "x");
+                  return committed(session.propose("waits", "x"));
+                });
+    assertThat(done(last)).isEqualTo("3");
+  }
+
+  @Test
   void requestId_isRefused_withOtherContent() {
     RequestId id = RequestId.of("7", new byte[] {1});
     assertThat(committed(client.proposeOnce("a", "a", id))).isEqualTo("1");

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * Decides which thread writes the events that an event loop has queued. Such events wait for the
  * end of the loop's round, so that they share a sync. The loop then writes and syncs them itself,
- * which saves two changes of thread. It leaves them to the store's own thread if it has other work,
+ * which saves two changes of thread. It leaves them to the store's own thread if many tasks wait,
  * if the batch is large, if recent batches were slow, or if another thread is writing. Thread-safe.
  *
  * <p>The first sync that hangs may therefore hang on a loop. Whoever offers loops must notice that,
