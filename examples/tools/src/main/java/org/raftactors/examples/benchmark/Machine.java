@@ -112,7 +112,7 @@ final class Machine {
     return number(Path.of("/proc/" + pid + "/status"), "Threads:");
   }
 
-  private static long number(Path file, String name) throws IOException {
+  static long number(Path file, String name) throws IOException {
     if (Files.exists(file)) {
       for (String line : Files.readAllLines(file)) {
         if (line.startsWith(name)) {

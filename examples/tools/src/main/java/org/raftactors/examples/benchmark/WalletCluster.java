@@ -120,6 +120,7 @@ final class WalletCluster implements Bank {
 
   ObjectNode load(Operation operation, int accounts, int window, int seconds) throws Exception {
     String word = operation.name().toLowerCase(Locale.ROOT);
+    List<JsonNode> before = nodes.askEach(i -> List.of("costs"));
     double cpu = nodes.cpuSeconds();
     long start = System.nanoTime();
     List<JsonNode> parts =
@@ -140,6 +141,16 @@ final class WalletCluster implements Bank {
         .put("cpu_us", Math.round(1e6 * (nodes.cpuSeconds() - cpu) / Math.max(1, done)))
         .put("errors", sum(parts, "errors"))
         .put("ids", storedIds);
+    List<JsonNode> after = nodes.askEach(i -> List.of("costs"));
+    after
+        .get(0)
+        .fieldNames()
+        .forEachRemaining(
+            cost ->
+                figures.put(
+                    cost,
+                    Results.thousandths(
+                        (sum(after, cost) - sum(before, cost)) / Math.max(1.0, done))));
     parts.stream()
         .filter(part -> part.has(Callers.FIRST_ERROR))
         .findFirst()

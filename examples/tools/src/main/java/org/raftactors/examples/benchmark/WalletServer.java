@@ -32,6 +32,7 @@ final class WalletServer {
   private final WalletNode wallet;
   private final Posts posts;
   private final Attempts attempts;
+  private final Costs costs;
 
   private WalletServer(ActorSystem<Void> system) {
     wallet =
@@ -40,6 +41,7 @@ final class WalletServer {
             : new WalletNode(system, !Boolean.getBoolean(FACTORY));
     attempts = Attempts.get(system);
     posts = Posts.get(system);
+    costs = new Costs(system);
   }
 
   /**
@@ -74,7 +76,9 @@ final class WalletServer {
 
   /** A load is written as its name, window, seconds, and the two ends of a range of numbers. */
   private ObjectNode obey(List<String> words) throws Exception {
-    if (words.get(0).equals("backlog")) {
+    if (words.get(0).equals("costs")) {
+      return costs.read();
+    } else if (words.get(0).equals("backlog")) {
       long calls = // A call becomes a message, so calls are counted first.
           attempts.status().stream()
               .flatMap(kind -> kind.waiting().stream())

@@ -131,6 +131,9 @@ class BenchmarkIT {
     assertThat(lines)
         .extracting(line -> line.path("kind").asText())
         .containsExactly("hot", "money");
+    assertThat(
+            List.of("bytes", "peer_messages", "client_messages", "own_messages", "events", "syncs"))
+        .allMatch(cost -> lines.get(0).path(cost).asDouble() > 0);
     assertThat(lines.get(1).path("missing_cents").asLong(-1)).isZero();
   }
 
