@@ -30,9 +30,15 @@ import org.raftactors.testkit.ports.FreePorts;
 final class WalletCluster
     implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
-  /** Tests strike a leader that they have looked up, so leaders are not moved for balance. */
+  /**
+   * Tests strike a leader that they have looked up, so leaders are not moved for balance. A
+   * rehearsal would only make each restart longer.
+   */
   private static final List<String> SETTINGS =
-      List.of("raft-actors.node.partitions=2", "raft-actors.leader-balancing.enabled=off");
+      List.of(
+          "raft-actors.node.partitions=2",
+          "raft-actors.leader-balancing.enabled=off",
+          "rehearsal-time=0s");
 
   final NodeClient client = new NodeClient();
   private final HttpClient operator = HttpClient.newHttpClient();

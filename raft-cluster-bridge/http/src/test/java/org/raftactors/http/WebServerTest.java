@@ -186,6 +186,19 @@ class WebServerTest {
         .hasCauseInstanceOf(BindException.class);
   }
 
+  @Test
+  void rehearsal_sendsOnlyReads_andEndsAfterItsRequestsOrItsTime() {
+    var routes = new WebRoutes().otherwise(this::answer);
+    WebRehearsal.run(routes, Duration.ZERO, List.of("/a"));
+    assertThat(calls).isEmpty();
+
+    WebRehearsal.run(routes, Duration.ofHours(1), List.of("/a", "/busy"));
+    assertThat(calls).hasSize(1_000).containsOnly("GET /a", "GET /busy");
+
+    WebRehearsal.run(routes, Duration.ofMillis(500), List.of("/never"));
+    assertThat(calls).hasSizeLessThan(1_002);
+  }
+
   private boolean refuses() {
     try {
       callers.send("").close();

@@ -3,12 +3,15 @@ package org.raftactors.examples.wallet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.WebCallers;
+import org.raftactors.http.WebRehearsal;
 import org.raftactors.http.WebServer;
 import org.raftactors.security.Security;
 import org.slf4j.LoggerFactory;
@@ -57,6 +60,7 @@ public final class WalletService {
     String host = config.getString("http-host");
     int port = config.getInt("http-port");
     int maxRequests = config.getInt("http-max-requests");
+    Duration rehearsal = config.getDuration("rehearsal-time");
     if (maxRequests < 1) {
       throw new ConfigException.BadValue("http-max-requests", maxRequests + " is less than 1");
     }
@@ -65,14 +69,15 @@ public final class WalletService {
     var application = Wallet.application(system);
     node.start(application);
     var routes = new WalletRoutes(new WebCallers<>(node.client(application), maxRequests)).all();
-    if (!config.hasPath("http-tls")) {
-      return node.serve(() -> WebServer.open(host, port, routes));
-    }
-    Security security = Security.get(system);
     return node.serve(
-        () ->
-            WebServer.open(
-                host, port, routes, security.httpsEngines("http-tls.certificate", "http-tls.key")));
+        () -> {
+          WebRehearsal.run(routes, rehearsal, List.of("/a", "/b", "/c", "/d/json"));
+          if (!config.hasPath("http-tls")) {
+            return WebServer.open(host, port, routes);
+          }
+          var tls = Security.get(system).httpsEngines("http-tls.certificate", "http-tls.key");
+          return WebServer.open(host, port, routes, tls);
+        });
     // #service
   }
 }
