@@ -19,6 +19,9 @@ final class Followership {
   private final ReplicaState state;
   private final ApplyPipeline applying;
 
+  /** The highest index that a leader has given for a read. It is committed, in any later term. */
+  private long highestReadIndex;
+
   Followership(ReplicaState state, ApplyPipeline applying) {
     this.state = state;
     this.applying = applying;
@@ -48,6 +51,12 @@ final class Followership {
         leader, new AppendRejected(state.term(), last.index() + 1, last, last.index()));
   }
 
+  /** A read must not wait for a heartbeat, even if its index has overtaken the entries. */
+  void onReadIndex(long readIndex) {
+    highestReadIndex = Math.max(highestReadIndex, readIndex);
+    commitVerified(highestReadIndex);
+  }
+
   void onAppend(ReplicaId from, AppendRequest append) {
     LogPosition previous = append.previous();
     checkCommittedAgrees(append);
@@ -59,6 +68,7 @@ final class Followership {
     long matched = Math.max(append.lastIndex(), state.commitIndex());
     state.verifiedTo(matched);
     commitVerified(append.leaderCommit());
+    commitVerified(highestReadIndex);
     applying.leaderCommitHeard(append.leaderCommit(), 0);
     state.outbox.acknowledgeWhenDurable(from, state.term(), matched);
   }

@@ -39,6 +39,10 @@ final class ReadRounds {
     return !waiting.isEmpty();
   }
 
+  boolean hasOpen() {
+    return !open.isEmpty();
+  }
+
   /**
    * Puts all waiting reads into a round that starts now.
    *

@@ -14,10 +14,37 @@ import org.raftactors.core.message.ReadIndexResponse;
 /**
  * Reads at a leader and at a follower (thesis 6.4). One that names a committed entry waits only for
  * the state machine. At the leader any other read waits for a round that starts after it; at a
- * follower it waits for the leader to do the same. Everybody who waits is answered: served, or
+ * follower it waits for an index from the leader. Everybody who waits is answered: served, or
  * refused when leadership changes or the leader does not answer within an election timeout.
+ *
+ * <p>A round shows that a quorum was still in the leader's term after a read had begun. A
+ * follower's request shows the same of its sender. So the leader answers with its commit index, and
+ * without a round, under these conditions:
+ *
+ * <ol>
+ *   <li><b>Same term.</b> The request has the term that its receiver leads ({@link Replica}).
+ *   <li><b>Quorum.</b> The two are a quorum of the leader's latest configuration, committed or not.
+ *       Only voters count, and a joint configuration needs both of its majorities.
+ *   <li><b>Own term committed.</b> The leader has committed an entry of its term.
+ *   <li><b>Later request.</b> A read joins only a request that is made after it has arrived.
+ *   <li><b>Own answer.</b> The follower takes only the answer with that request's id. Ids begin at
+ *       a random number at each start, so a late or repeated answer fits no other read.
+ *   <li><b>Own reads.</b> The request confirms no other reads, because the leader cannot know when
+ *       it left.
+ * </ol>
+ *
+ * <p>A vote counts only when it is durable, so neither of the two had voted in a later term when
+ * the read began (1, 4 to 6), whatever has restarted. The first leader of a later term has all that
+ * this leader commits, so their configurations are at most one step apart (3), and it needs the
+ * vote of one of the two (2). That also holds for the target of a transfer. So no later leader had
+ * been elected, and the commit index covers all that was committed (3). No clock is involved.
+ *
+ * <p>Followers of all releases keep conditions 4 and 5, and a leader may always choose a round.
  */
 final class Reads {
+
+  /** The part of a heartbeat interval for which a round waits for a single follower. */
+  private static final int PATIENCE_DIVISOR = 10;
 
   private record Forwarded(List<PendingRead> waiters, long deadline) {}
 
@@ -28,6 +55,9 @@ final class Reads {
   private final Map<Long, Forwarded> forwarded = new LinkedHashMap<>();
   private int forwardedReads;
   private long lastReadId;
+
+  /** When all followers are asked, because the only one that was asked has not answered. */
+  private long askAllAt = ReplicaState.NEVER;
 
   Reads(ReplicaState state, ApplyPipeline applying, long firstReadId) {
     this.state = state;
@@ -66,11 +96,23 @@ final class Reads {
         : !gatheredAtFollower.isEmpty();
   }
 
-  /** At the leader: opens a round for all reads that wait. */
+  /**
+   * At the leader: opens a round for all reads that wait. It asks a single follower if that is
+   * enough, and no earlier round still waits for its answer.
+   */
   void openRound(Replication replication) {
-    replication.heartbeat();
+    if (!rounds.hasOpen() && replication.askQuickest()) {
+      askAllAt = state.now() + state.settings.heartbeatInterval() / PATIENCE_DIVISOR;
+    } else {
+      askAll(replication);
+    }
     rounds.open(replication.round(), state.commitIndex());
     confirm(replication);
+  }
+
+  private void askAll(Replication replication) {
+    askAllAt = ReplicaState.NEVER;
+    replication.heartbeat();
   }
 
   /** At the leader: a round was acknowledged, perhaps by a majority now. */
@@ -80,8 +122,13 @@ final class Reads {
       if (read.waiter() != null) {
         serve(read, confirmed.readIndex());
       } else {
-        respond(Objects.requireNonNull(read.follower()), read.readId(), confirmed.readIndex());
+        ReplicaId follower = Objects.requireNonNull(read.follower());
+        replication.tellCommit(follower, confirmed.readIndex());
+        respond(follower, read.readId(), confirmed.readIndex());
       }
+    }
+    if (!rounds.hasOpen()) {
+      askAllAt = ReplicaState.NEVER;
     }
   }
 
@@ -100,8 +147,16 @@ final class Reads {
     state.outbox.sendAfterTerm(leader, new ReadIndexRequest(state.term(), id));
   }
 
-  void onRequest(ReplicaId from, ReadIndexRequest request) {
-    if (state.isLeader() && size() < state.settings.maxPendingReads()) {
+  /** Takes a request of the present term. There is no replication unless this replica leads. */
+  void onRequest(
+      ReplicaId from,
+      ReadIndexRequest request,
+      @Nullable Replication leading,
+      boolean ownTermCommitted) {
+    if (leading != null && ownTermCommitted && leading.isQuorumWith(from)) {
+      leading.tellCommit(from, state.commitIndex());
+      respond(from, request.readId(), state.commitIndex());
+    } else if (state.isLeader() && size() < state.settings.maxPendingReads()) {
       rounds.add(PendingRead.remote(from, request.readId()));
     } else {
       respond(from, request.readId(), -1);
@@ -123,15 +178,21 @@ final class Reads {
     }
   }
 
-  /** When the next forwarded read is given up. */
   long nextDeadline() {
+    return Math.min(askAllAt, nextGivenUpAt());
+  }
+
+  private long nextGivenUpAt() {
     return forwarded.isEmpty()
         ? ReplicaState.NEVER
         : forwarded.values().iterator().next().deadline();
   }
 
-  void onTick() {
-    while (nextDeadline() <= state.now()) {
+  void onTick(@Nullable Replication leading) {
+    if (leading != null && askAllAt <= state.now()) {
+      askAll(leading);
+    }
+    while (nextGivenUpAt() <= state.now()) {
       Map.Entry<Long, Forwarded> oldest = forwarded.entrySet().iterator().next();
       forwarded.remove(oldest.getKey());
       forwardedReads -= oldest.getValue().waiters().size();
@@ -141,6 +202,7 @@ final class Reads {
 
   /** The leader changed or was lost: what is not confirmed never will be (scenario 60). */
   void abandonUnconfirmed(Refusal refusal) {
+    askAllAt = ReplicaState.NEVER;
     for (PendingRead read : rounds.clear()) {
       if (read.waiter() != null) {
         reject(read.reader(), refusal);

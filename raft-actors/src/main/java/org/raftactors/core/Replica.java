@@ -127,9 +127,10 @@ final class Replica {
         onTimeoutNow(from);
       }
     } else if (message instanceof ReadIndexRequest request) {
-      reads.onRequest(from, request);
+      reads.onRequest(from, request, replication, isOwnTermCommitted());
     } else if (message instanceof ReadIndexResponse response) {
       probe.onResponse(response);
+      followership.onReadIndex(response.readIndex());
       reads.onResponse(response);
     } else if (isForLeader(message)) {
       if (replication != null) {
@@ -356,7 +357,7 @@ final class Replica {
 
   void onTick() {
     probe.onTick();
-    reads.onTick();
+    reads.onTick(replication);
     applying.retry();
     if (replication != null) {
       leaderTick(replication);

@@ -40,6 +40,9 @@ final class Replication {
   private final RoundTimes roundTimes;
   private long round;
 
+  /** The follower whose answer has confirmed the latest confirmed round. */
+  private @Nullable ReplicaId quickest;
+
   Replication(ReplicaState state, LogCompaction compaction) {
     this.state = state;
     this.compaction = compaction;
@@ -123,8 +126,37 @@ final class Replication {
     followers.forEach(
         (follower, progress) -> {
           state.outbox.send(follower, heartbeat);
+          progress.told(heartbeat.leaderCommit());
           sendSnapshot(follower, progress); // if one that failed is due again
         });
+  }
+
+  /**
+   * Opens a round with the quickest follower alone, and returns false if its answer would not be
+   * enough. The ordinary heartbeats go to all, and so find out if another follower is quicker.
+   */
+  boolean askQuickest() {
+    ReplicaId asked = quickest;
+    if (asked == null || !followers.containsKey(asked) || !isQuorumWith(asked)) {
+      return false;
+    }
+    state.outbox.send(asked, new Heartbeat(state.term(), state.commitIndex(), nextRound()));
+    return true;
+  }
+
+  /** Returns whether this leader and one other replica are a quorum. */
+  boolean isQuorumWith(ReplicaId other) {
+    return Quorum.reached(
+        state.configuration(), voter -> voter.equals(state.self) || voter.equals(other));
+  }
+
+  /** A follower of a release up to 0.7.0 does not conclude that a read's index is committed. */
+  void tellCommit(ReplicaId reader, long readIndex) {
+    Progress progress = followers.get(reader);
+    if (progress != null && progress.toldCommit() < readIndex) {
+      progress.told(state.commitIndex());
+      state.outbox.send(reader, new Heartbeat(state.term(), state.commitIndex(), round));
+    }
   }
 
   long nextRound() {
@@ -380,6 +412,9 @@ final class Replication {
     contacted(progress);
     progress.confirmed(state.now());
     progress.stateReported(ackedRound, !stateless);
+    if (ackedRound > confirmedRound() && isQuorumWith(from)) {
+      quickest = from;
+    }
     boolean stalled =
         progress.heartbeatAcked(ackedRound, state.now(), state.settings.heartbeatInterval());
     if (stalled && progress.nextIndex() <= state.log.terms().baseIndex()) {

@@ -1,7 +1,7 @@
 package org.raftactors.core.message;
 
 /**
- * Answers a read index request, after the leader confirmed that it still leads.
+ * Answers a read index request, once the leader knows that it still led when the reads began.
  *
  * @param term the leader's term
  * @param readId the request's id

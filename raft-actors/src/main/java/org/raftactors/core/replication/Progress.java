@@ -51,6 +51,7 @@ public final class Progress {
   private long lastContact;
   private long confirmedAt;
   private long ackedRound;
+  private long toldCommit;
   private long snapshotIndex;
 
   /** The follower has its log, and needs a snapshot for its state machine alone. */
@@ -211,6 +212,15 @@ public final class Progress {
   /** A heartbeat was acknowledged. */
   public void confirmed(long now) {
     confirmedAt = now;
+  }
+
+  /** {@return a commit index that a heartbeat has told the follower, unless that was lost} */
+  public long toldCommit() {
+    return toldCommit;
+  }
+
+  public void told(long commitIndex) {
+    toldCommit = commitIndex;
   }
 
   public void fetchStarted() {

@@ -18,8 +18,8 @@ class PendingReadsAreAnsweredTest {
   @Test
   void follower_refusesAForwardedRead_whenTheLeaderIsOverloaded() {
     ScriptRunner script =
-        ScriptRunner.of("settings maxPendingReads=1", "cluster 3", "elect r1", "run 100ms");
-    script.then("cut r1->r2", "cut r1->r3", "read r1 x", "heal");
+        ScriptRunner.of("settings maxPendingReads=1", "cluster 5", "elect r1", "run 100ms");
+    script.then("isolate r1", "read r1 x", "heal");
     assertThat(script.then("read r2 y", "deliver r2->r1")).contains(REFUSED_INDEX);
     assertThat(script.run("deliver r1->r2 ReadIndexResponse"))
         .contains("y rejected NOT_LEADER leader=r1");
@@ -43,7 +43,7 @@ class PendingReadsAreAnsweredTest {
 
   @Test
   void deposedLeader_refusesForwardedReads() {
-    ScriptRunner script = ScriptRunner.threeLedByR1();
+    ScriptRunner script = ScriptRunner.of("cluster 5", "elect r1", "run 100ms");
     script.then("read r2 x", "deliver r2->r1", "drop *->*");
     script.then("send r3->r1 HeartbeatAck term=7 round=1", "deliver r3->r1");
     assertThat(script.run("messages r1->r2"))

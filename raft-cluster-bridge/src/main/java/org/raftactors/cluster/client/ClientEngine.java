@@ -35,6 +35,7 @@ import org.raftactors.cluster.client.plain.PendingProposal;
 import org.raftactors.cluster.client.plain.RoundSender;
 import org.raftactors.cluster.client.plain.Routing;
 import org.raftactors.cluster.client.read.LeaseHolders;
+import org.raftactors.cluster.client.read.OwnReplicas;
 import org.raftactors.cluster.client.read.PendingRead;
 import org.raftactors.cluster.client.read.ReadLink;
 import org.raftactors.cluster.client.routing.Addressed;
@@ -135,6 +136,7 @@ public final class ClientEngine {
             environment,
             routing,
             new LeaseHolders(environment),
+            new OwnReplicas(environment),
             new ReadLink.Table(settings.readAttemptTimeout().toNanos()));
     this.rounds = settings.linger().isZero() ? null : new RoundSender(environment, routing);
     this.traffic = routes.hasClusterKeys() ? KeyTraffic.get(system)::saw : position -> {};
@@ -565,6 +567,7 @@ public final class ClientEngine {
     List.copyOf(senders).forEach(sender -> inbox.put(sender::follow));
     reads.forEach(read -> inbox.put(read::follow));
     reading.holders().follow(environment.routes().map());
+    reading.own().follow(environment.routes().map());
     environment.standIns().follow(environment.routes().map());
     waits.mapChanged();
     mapListeners.forEach(Runnable::run);

@@ -1,14 +1,20 @@
 package org.raftactors.testkit.simulation.check;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.Heartbeat;
+import org.raftactors.core.message.ReadIndexRequest;
 
 /**
  * Which heartbeats of each leader its followers have taken: a read counts only if a majority took
- * one that left after the read was asked. Moments are numbers of inputs, so that no two are the
- * same.
+ * one that left after the read was asked. A follower's read also counts if its own request left
+ * after it, and reached a leader of that term with which the follower is a majority. Moments are
+ * numbers of inputs, so that no two are the same.
  */
 public final class Confirmations {
 
@@ -40,10 +46,19 @@ public final class Confirmations {
     }
   }
 
+  private record Question(ReplicaId follower, ReadIndexRequest request) {}
+
   private final Rounds[] rounds;
+
+  /** When each request for a read index left first. */
+  private final Map<Question, Long> questions = new HashMap<>();
+
+  /** For each replica, when its latest request left that made a majority with a leader. */
+  private final long[] paired;
 
   Confirmations(Configuration first, int replicas) {
     this.rounds = new Rounds[replicas];
+    this.paired = new long[replicas];
     for (int i = 0; i < replicas; i++) {
       rounds[i] = new Rounds(first, replicas);
     }
@@ -99,6 +114,23 @@ public final class Confirmations {
     }
   }
 
+  /** Notes that a request for a read index leaves, because of the input with that number. */
+  public void asks(ReplicaId follower, ReadIndexRequest request, long moment) {
+    questions.putIfAbsent(new Question(follower, request), moment);
+  }
+
+  /** Notes that a request for a read index reaches a replica, which has yet to handle it. */
+  public void asked(ReplicaView leader, ReplicaId follower, ReadIndexRequest request) {
+    List<ReplicaId> pair = List.of(leader.id(), follower);
+    if (leader.core().role() == Role.LEADER
+        && leader.core().hardState().term() == request.term()
+        && Majority.passes(rounds[leader.index()].members, pair::contains)) {
+      int index = (int) follower.value() - 1;
+      long left = questions.getOrDefault(new Question(follower, request), 0L);
+      paired[index] = Math.max(paired[index], left);
+    }
+  }
+
   /**
    * A core says that a read may be served.
    *
@@ -112,6 +144,8 @@ public final class Confirmations {
       if (everConfirmed(replica.index()) > request.asked()) {
         return;
       }
+    } else if (paired[replica.index()] > request.asked()) {
+      return;
     } else {
       for (int leader = 0; leader < rounds.length; leader++) {
         if (everConfirmed(leader) > request.asked()) {

@@ -44,7 +44,10 @@ public enum Property {
    * that entry.
    */
   READ_FLOOR,
-  /** A majority takes a heartbeat after a linearizable read was asked, and before it is served. */
+  /**
+   * A majority shows that it is in the leader's term after a linearizable read was asked, and
+   * before it is served.
+   */
   READ_CONFIRMED,
   /** A lease rests on promises of a quorum, which are kept; no later term is led while it lasts. */
   LEASE,

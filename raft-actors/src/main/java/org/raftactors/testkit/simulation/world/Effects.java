@@ -5,6 +5,7 @@ import org.raftactors.core.Effect;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.message.Heartbeat;
+import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.testkit.simulation.check.Request;
 
 /** Does what a core wants done, in order, as the partition actor does. */
@@ -85,6 +86,8 @@ final class Effects implements Consumer<Effect> {
     shell.checks().leaves(send.to(), SleepChecks.plain(send.message()));
     if (SleepChecks.plain(send.message()) instanceof Heartbeat heartbeat) {
       world.safety().confirmations().leaves(node, heartbeat, world.inputs());
+    } else if (send.message() instanceof ReadIndexRequest request) {
+      world.safety().confirmations().asks(node.id(), request, world.inputs());
     }
     int to = (int) send.to().value() - 1;
     shell.sleep().leaves(world.node(to), send.message());

@@ -164,6 +164,8 @@ final class ReplicaChecks {
   void receives(ReplicaId from, RaftMessage message) {
     if (message instanceof AppendAccepted || message instanceof AppendRejected) {
       settles(from);
+    } else if (message instanceof ReadIndexRequest request) {
+      world.safety().confirmations().asked(node, from, request);
     }
     RaftCore core = shell.core();
     termBefore = core.hardState().term();

@@ -65,7 +65,8 @@ class ClientLinkScenariosTest {
         in(
             client,
             () -> client.client("k").proposeOnce("k", "k once", RequestId.of("a", ""), LONG)));
-    var read = in(client, () -> client.client("k").read("k", "k", ReadLevel.LINEARIZABLE, LONG));
+    // A lease read goes to the leader, whereas a linearizable read would stay on this node.
+    var read = in(client, () -> client.client("k").read("k", "k", ReadLevel.LEASE, LONG));
     assertThat(cluster.await(read, 5)).isInstanceOf(ReadResult.Answered.class);
     long before = frames("write");
     assertCommitted(write("x".repeat(200_000)));

@@ -216,7 +216,7 @@ class WaitingReadsTest {
       }
       cluster.propose(cluster.on(2), key + " set " + PAID);
       cluster.nodes.ask(cluster.nodes.node(2), at -> at.takeSnapshot(partition, LONG));
-      cluster.nodes.pass(1);
+      cluster.nodes.pass(3); // After a shorter cut, the link may still deliver the entries.
       cluster.nodes.site.network().heal();
       cluster.nodes.pass(10);
 

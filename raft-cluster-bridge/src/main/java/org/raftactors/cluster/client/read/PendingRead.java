@@ -50,7 +50,11 @@ public final class PendingRead extends Addressed {
 
   /** The parts of a client that its reads use. */
   public record Client(
-      ClientEnvironment environment, Routing routing, LeaseHolders holders, ReadLink.Table links) {}
+      ClientEnvironment environment,
+      Routing routing,
+      LeaseHolders holders,
+      OwnReplicas own,
+      ReadLink.Table links) {}
 
   private record Course(Owner owner, List<MappedReplica> replicas, ReadPlan plan) {}
 
@@ -66,7 +70,6 @@ public final class PendingRead extends Addressed {
 
   private @Nullable Course course;
   private @Nullable LeaderListener listener;
-  private boolean isPaused;
 
   /** The end of the latest pause, or of the wait for late answers. */
   private @Nullable Cancellable timer;
@@ -121,7 +124,15 @@ public final class PendingRead extends Addressed {
             deadline);
     stopListening();
     course = new Course(Owner.of(to, map), to.replicas(), plan);
-    return perform(course, plan.proceed(environment.now()));
+    ReplicaId own =
+        level.equals(ReadLevel.LINEARIZABLE)
+            ? client.own().toTry(to, client.routing().leader(to.id()))
+            : null;
+    if (own == null) {
+      return perform(course, plan.proceed(environment.now()));
+    }
+    listen(course); // Otherwise the next attempt could go to a leader that was just replaced.
+    return perform(course, plan.tryBriefly(own, environment.now()));
   }
 
   private ReplicaId firstOf(MappedPartition to) {
@@ -147,7 +158,7 @@ public final class PendingRead extends Addressed {
     cancelTimer();
   }
 
-  /** A read at the replica on this node needs no news, since that replica rejects it in time. */
+  /** A read that stays on this node needs no news, since the replica here rejects it in time. */
   private void listen(Course on) {
     if (listener == null) {
       listener =
@@ -163,21 +174,18 @@ public final class PendingRead extends Addressed {
     }
   }
 
-  /** Ends a pause, or the wait for a former leader. Earlier attempts may still succeed. */
+  /**
+   * Asks a new leader at once, even if it was asked last: its rejection from before the election
+   * may be under way. Earlier attempts may still succeed.
+   */
   private synchronized Runnable elected(Owner of, Elected news) {
     Course old = course;
-    if (old == null
-        || !old.owner().equals(of)
-        || !(isPaused || mayBeGone(old.plan().target(), news))) {
+    if (old == null || !old.owner().equals(of)) {
       return PendingRead::nothing;
     }
     cancelTimer();
     course = new Course(of, old.replicas(), old.plan());
     return proceed(course, now -> old.plan().elected(news.leader(), now));
-  }
-
-  private static boolean mayBeGone(ReplicaId asked, Elected news) {
-    return !asked.equals(news.leader()) && !asked.equals(news.witness());
   }
 
   private void after(long nanos, Inbox.Task task) {
@@ -209,7 +217,6 @@ public final class PendingRead extends Addressed {
     if (answer.isDone()) {
       return PendingRead::nothing;
     }
-    isPaused = step instanceof ReadPlan.Step.Pause;
     if (step instanceof ReadPlan.Step.Ask ask) {
       ask(on, ask.replica(), ask.timeout());
       return PendingRead::nothing;
@@ -259,6 +266,7 @@ public final class PendingRead extends Addressed {
     private final Course on;
     private final ReplicaId to;
     private final ActorRef<RaftPartition.Command> replica;
+    private final long askedAt = environment.now();
 
     Asked(Course on, ReplicaId to, ActorRef<RaftPartition.Command> replica) {
       this.on = on;
@@ -286,6 +294,9 @@ public final class PendingRead extends Addressed {
     @Override
     public Runnable answered(Object reply, boolean isLate) {
       ReadResult<byte[]> result = checked(outcome(reply));
+      if (replica.path().address().hasLocalScope()) {
+        client.own().replied(on.owner().id(), askedAt, result instanceof ReadResult.Answered);
+      }
       if (result instanceof ReadResult.Rejected<byte[]> no) {
         if (isLate && Retries.isWorthwhile(no)) {
           return PendingRead::nothing; // The plan has moved on.
@@ -306,6 +317,9 @@ public final class PendingRead extends Addressed {
 
     @Override
     public Runnable overdue() {
+      if (replica.path().address().hasLocalScope()) {
+        client.own().overdue(on.owner().id());
+      }
       hasFailed();
       client.holders().forget(on.owner().id());
       return proceed(on, on.plan()::lost);

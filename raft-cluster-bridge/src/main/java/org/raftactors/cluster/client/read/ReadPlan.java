@@ -58,6 +58,7 @@ final class ReadPlan {
 
   private static final int MAX_HOPS = 2;
   private static final int MAX_DOUBLINGS = 2;
+  private static final int BRIEF_DIVISOR = 20;
   private static final Rejected<byte[]> NO_ANSWER = Rejections.NO_ANSWER.asReadResult();
 
   private final long attemptTimeout;
@@ -70,6 +71,10 @@ final class ReadPlan {
   private @Nullable BitSet failed;
 
   private ReplicaId target;
+
+  /** The replica with which the plan would have begun, while another is tried briefly. */
+  private @Nullable ReplicaId postponed;
+
   private int hops;
   private int losses;
   private long roundBegan;
@@ -110,13 +115,20 @@ final class ReadPlan {
         : new Step.Ask(target, Math.min(timeout, deadline - now));
   }
 
-  ReplicaId target() {
-    return target;
+  /** Begins the plan with a replica that gets only a small part of the usual time. */
+  Step tryBriefly(ReplicaId replica, long now) {
+    postponed = target;
+    target = replica;
+    Step step = proceed(now);
+    return step instanceof Step.Ask ask
+        ? new Step.Ask(replica, Math.min(ask.timeout(), attemptTimeout / BRIEF_DIVISOR))
+        : step;
   }
 
   /** A new leader serves, and is asked at once. */
   Step elected(ReplicaId leader, long now) {
     target = leader;
+    postponed = null;
     return proceed(now);
   }
 
@@ -132,6 +144,7 @@ final class ReadPlan {
     @Nullable ReplicaId hint = rejection.leader().orElse(null);
     if (hint != null && !hint.equals(target) && hops < MAX_HOPS) {
       hops++;
+      postponed = null;
       if (Retries.isOfOneReplica(rejection)) {
         noteFailure(); // A follower that only refers to its leader is worth asking again.
       }
@@ -169,6 +182,11 @@ final class ReadPlan {
 
   private ReplicaId next() {
     BitSet round = noteFailure();
+    ReplicaId first = postponed;
+    postponed = null;
+    if (first != null && !first.equals(target)) {
+      return first;
+    }
     if (round.cardinality() == replicas.size()) {
       round.clear();
     }

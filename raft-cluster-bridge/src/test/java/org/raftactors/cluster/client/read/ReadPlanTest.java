@@ -70,6 +70,13 @@ class ReadPlanTest {
   }
 
   @Test
+  void brieflyTriedReplica_isLeftForTheFirstChoice() {
+    assertThat(plan.tryBriefly(TWO, 0)).isEqualTo(new ReadPlan.Step.Ask(TWO, SECOND / 20));
+    assertThat(plan.lost(SECOND / 20)).isEqualTo(new ReadPlan.Step.Ask(ONE, SECOND));
+    assertThat(asked(plan.lost(2 * SECOND))).isEqualTo(THREE);
+  }
+
+  @Test
   void unwellReplica_isAskedLastInEachRound() {
     unwell.add(TWO);
     Rejected<byte[]> broken = Rejected.of(RejectCause.REPLICA_RESTARTING, Duration.ofSeconds(11));
