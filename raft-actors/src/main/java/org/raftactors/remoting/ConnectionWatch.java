@@ -50,8 +50,8 @@ import scala.Option;
  * only after 20 s without an answer, or after twice the pause that Pekko's failure detectors accept
  * if that is longer. If a node {@linkplain #ownActorSystem owns the actor system}, it comes after
  * 2.5 s, and after up to 6.5 s if silences recur. An attempt to connect is then ended after 1.5 s,
- * since TCP repeats it ever more rarely, too. {@link WatchedAddress} has the rule, and the short
- * times grow with a longer election timeout.
+ * since TCP repeats it ever more rarely, too. {@link WatchedAddress} has the rule, and the times
+ * below 6 s grow with a longer election timeout.
  *
  * <p>On a narrow link, pings and their answers wait behind large messages. So <b>marks</b> travel
  * between such messages, and show both sides that bytes still arrive. A mark is an {@code

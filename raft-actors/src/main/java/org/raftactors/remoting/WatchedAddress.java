@@ -38,17 +38,16 @@ final class WatchedAddress {
 
   private static final int FORGOTTEN_AFTER = 60;
 
-  /**
-   * Ticks for which a connection may be found silent. The bound is low, because a proxy may accept
-   * connections during a cut that never work.
-   */
-  private static final BackOff PATIENCE = BackOff.of(4, 12);
+  /** Ticks for which a connection may be found silent at first. Each reset doubles them. */
+  private static final int LEAST_PATIENCE = 4;
 
   /**
-   * The least time for a process that has never answered. It may still be loading the classes for
-   * its first handshake, which takes no longer if the ticks are longer.
+   * The end of that doubling, however long a tick is. It is low, because a proxy may accept
+   * connections during a cut that never work. A process that has never answered gets this time at
+   * once, since it may still be loading the classes for its first handshake. The next mark also
+   * arrives within this time, even with half of a link of 1 Mbit/s.
    */
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(6);
+  private static final Duration MOST_PATIENCE = Duration.ofSeconds(6);
 
   /** Ticks without a reset after which the back-off begins anew. */
   private static final int CALM_AFTER = 40;
@@ -58,23 +57,19 @@ final class WatchedAddress {
   /** Marks end after so many bytes without an answer, so that they cannot fill remoting's queue. */
   private static final long MOST_MARKED_BYTES = 32 << 20;
 
-  /** Ticks in which the next mark arrives, even with half of a link of 1 Mbit/s. */
-  private static final int NEXT_MARK_WITHIN = 13;
-
   /** A socket as it was found last, and the tick since which it has been in that state. */
   private record Seen(Socket socket, long since) {}
 
   private final long attemptTicks;
-  private final long firstAnswerTicks;
   private final AtomicLong bytesSinceAnswer = new AtomicLong();
   private volatile boolean isUsed = true;
   private Map<Socket, Seen> seen = Map.of();
-  private BackOff patience = PATIENCE;
+  private BackOff patience;
   private long now;
   private long usedAt;
   private long pingedAt = -IDLE_PING_EVERY;
   private long resetAt;
-  private long markedAt = -NEXT_MARK_WITHIN;
+  private long markedAt = Integer.MIN_VALUE;
   private Lane lane = Lane.MESSAGES;
   private boolean hasAnswered;
   private boolean awaitsAnswer;
@@ -86,7 +81,8 @@ final class WatchedAddress {
   /** Begins to watch. An attempt to connect is ended when it has been found for so many ticks. */
   WatchedAddress(Duration tick, long attemptTicks) {
     this.attemptTicks = attemptTicks;
-    this.firstAnswerTicks = FIRST_ANSWER.plus(tick).minusNanos(1).dividedBy(tick); // Rounds up.
+    long most = MOST_PATIENCE.plus(tick).minusNanos(1).dividedBy(tick); // Rounds up.
+    this.patience = BackOff.of(LEAST_PATIENCE, Math.max(LEAST_PATIENCE, most));
   }
 
   /** Notes that a message is sent to the address. Any thread may call this. */
@@ -194,13 +190,13 @@ final class WatchedAddress {
 
   /** Returns true if an established connection remains. */
   private boolean resetSilent(List<Socket> sockets, long leastTicks) {
-    long allowed = Math.max(patience.pause(), hasAnswered ? 0 : firstAnswerTicks);
+    long allowed = hasAnswered ? patience.pause() : patience.longest();
     boolean remains = false;
     for (Socket socket : sockets) {
       Seen state = seen.get(socket);
       long silentFor = state == null ? 0 : now - state.since();
       if (silentFor < Math.max(leastTicks, socket.isEstablished() ? allowed : attemptTicks)
-          || (socket.isEstablished() && now - markedAt < NEXT_MARK_WITHIN)) {
+          || (socket.isEstablished() && now - markedAt <= patience.longest())) {
         remains |= socket.isEstablished();
         continue;
       }

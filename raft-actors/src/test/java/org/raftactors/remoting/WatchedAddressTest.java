@@ -227,6 +227,30 @@ class WatchedAddressTest {
     assertThat(ticksUntilReset(NONE)).isEqualTo(2 + ticks);
   }
 
+  @ParameterizedTest
+  @CsvSource({"500, 12", "750, 8", "1000, 6", "5000, 4"})
+  void recurringSilence_getsSixSecondsOrTheUsualTicks(int tickMillis, int ticks) {
+    watched = new WatchedAddress(Duration.ofMillis(tickMillis), 3);
+    run(10, BOTH);
+    for (int round = 0; round < 4; round++) {
+      ticksUntilReset(NONE);
+      open(true);
+      open(true);
+    }
+
+    assertThat(ticksUntilReset(NONE)).isEqualTo(1 + ticks);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 12", "750, 8"})
+  void lastMark_sparesASilentConnection_forSixSeconds(int tickMillis, int ticks) {
+    watched = new WatchedAddress(Duration.ofMillis(tickMillis), 3);
+    run(10, BOTH);
+    watched.marked();
+
+    assertThat(ticksUntilReset(NONE)).isEqualTo(1 + ticks);
+  }
+
   @Test
   void clientThatDiesAfterItsLastRequest_isResetAndThenForgotten() {
     isUsed = false;
