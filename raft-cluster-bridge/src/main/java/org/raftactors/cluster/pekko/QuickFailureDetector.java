@@ -88,7 +88,7 @@ public final class QuickFailureDetector implements FailureDetector, FailureDetec
       return;
     }
     var registry = (DefaultFailureDetectorRegistry<Address>) cluster.failureDetector();
-    boolean monitors = false;
+    boolean isDue = false;
     boolean hasChanged = false;
     for (Address address :
         StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
@@ -97,8 +97,8 @@ public final class QuickFailureDetector implements FailureDetector, FailureDetec
             .toList()) {
       var found = registry.failureDetector(address);
       if (found.isDefined() && found.get() instanceof QuickFailureDetector detector) {
-        monitors = true;
         hasChanged |= detector.missed.beginRound();
+        isDue |= detector.missed.isDue();
       }
     }
     if (hasChanged) {
@@ -107,7 +107,7 @@ public final class QuickFailureDetector implements FailureDetector, FailureDetec
           .clusterCore()
           .tell(InternalClusterAction.ReapUnreachableTick$.MODULE$, ActorRef.noSender());
     }
-    if (monitors) {
+    if (isDue) {
       sender.tell(ClusterHeartbeatSender.HeartbeatTick$.MODULE$, ActorRef.noSender());
     }
   }

@@ -72,31 +72,45 @@ class QuickFailureDetectorTest {
   private int roundsUntilOverdue() {
     int rounds = 0;
     for (missed.beginRound(); !missed.isOverdue() && rounds < 100; missed.beginRound()) {
-      rounds++;
+      rounds += missed.isDue() ? 1 : 0;
     }
     return rounds;
   }
 
   @Test
+  void answeringMember_getsAHeartbeatInEveryThirdRound() {
+    int heartbeats = 0;
+    for (int round = 0; round < 300; round++) {
+      missed.beginRound();
+      if (missed.isDue()) {
+        heartbeats++;
+        missed.answered();
+      }
+    }
+
+    assertThat(heartbeats).isEqualTo(100);
+  }
+
+  @Test
   void newMember_isLeftToPekkosDetector() {
-    answer(9);
+    answer(4);
     assertThat(roundsUntilOverdue()).isEqualTo(100);
   }
 
   @Test
   void falseVerdict_doublesThePatience_forAWhile() {
     answer(10);
-    assertThat(roundsUntilOverdue()).isEqualTo(3);
+    assertThat(roundsUntilOverdue()).isEqualTo(4);
     missed.answered();
     assertThat(missed.isOverdue()).isFalse();
     assertThat(missed.beginRound()).as("the change is told once").isTrue();
     assertThat(missed.beginRound()).isFalse();
 
-    answer(200);
-    assertThat(roundsUntilOverdue()).isEqualTo(6);
+    answer(300);
+    assertThat(roundsUntilOverdue()).isEqualTo(12);
 
-    answer(400);
-    assertThat(roundsUntilOverdue()).isEqualTo(3);
+    answer(600);
+    assertThat(roundsUntilOverdue()).isEqualTo(4);
   }
 
   @Test
@@ -107,6 +121,6 @@ class QuickFailureDetectorTest {
     }
     answer(1);
 
-    assertThat(roundsUntilOverdue()).isEqualTo(3);
+    assertThat(roundsUntilOverdue()).isEqualTo(4);
   }
 }

@@ -312,14 +312,16 @@ class FailoverTest {
     start(Map.of());
     List<Long> terms = terms();
 
+    List<List<Sign>> afterEach = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       victim.process().process().pause();
       pass(1_500);
       victim.process().process().resume();
       pass(5_100);
+      afterEach.add(signs());
     }
 
-    assertThat(signs()).containsOnly(Sign.VERDICT).hasSizeLessThanOrEqualTo(survivors.size());
+    assertThat(signs()).containsOnly(Sign.VERDICT).isEqualTo(afterEach.get(0));
     assertThat(terms()).isEqualTo(terms);
     assertThat(sleepers()).isEqualTo(PARTITIONS);
   }

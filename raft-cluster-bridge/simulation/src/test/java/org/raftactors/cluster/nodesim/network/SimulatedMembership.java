@@ -275,7 +275,7 @@ public final class SimulatedMembership implements Membership {
       if (isMember(member) && !member.equals(self)) {
         MissedHeartbeats heartbeats = missed.computeIfAbsent(member, any -> new MissedHeartbeats());
         hasChanged |= heartbeats.beginRound();
-        if (isHeard(member)) {
+        if (heartbeats.isDue() && isHeard(member)) {
           heartbeats.answered();
         }
       }
