@@ -10,27 +10,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.ThreadContext;
 import org.raftactors.tracing.Tracing;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the requests of HTTP callers to a client, and turns the outcomes into {@linkplain
  * WebReply#ofWrite statuses}. It works with any server, and is used by many threads. No method but
- * {@link #close} blocks, and no stage fails: an exception is answered with 500.
+ * {@link #close} blocks. A stage fails only with what a codec or one of your functions throws, and
+ * the server then answers as it does for other exceptions.
  *
  * <p><b>Deadlines.</b> A caller may name its timeout in the header {@code Request-Timeout-Ms}. A
  * tenth of it is kept for the network, and the client gets the rest. Without the header, the
@@ -49,14 +45,14 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only to themselves.
 public final class WebCallers<C, Q, R> implements AutoCloseable {
 
-  private static final ThrottledLog LOG =
-      new ThrottledLog(LoggerFactory.getLogger(WebCallers.class));
   private static final String ID = "Idempotency-Key";
   private static final String TIMEOUT = "Request-Timeout-Ms";
   private static final Pattern MILLIS = Pattern.compile("0*[1-9]\\d{0,7}");
   private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
   private static final Duration USUAL_WAIT = Duration.ofMillis(250);
   private static final Duration LONGEST_CLOSE = Duration.ofSeconds(8);
+  private static final WebReply REUSED =
+      WebReply.of(422, "This " + ID + " was used for another request.");
   private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
   private static final WebReply CLOSED = WebReply.rejected("this node is stopping");
   private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
@@ -164,7 +160,8 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
    * @param request the HTTP request
    * @param query the query
    * @param condition tests each result, and must not block
-   * @param longest the longest wait, which the caller's timeout can shorten
+   * @param longest the longest wait, which the caller's timeout can shorten. With zero, it reads
+   *     once.
    * @param ofResult answers the result that has met the condition
    * @return the reply
    */
@@ -174,6 +171,10 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
       Predicate<? super R> condition,
       Duration longest,
       Function<? super R, WebReply> ofResult) {
+    if (longest.isZero()) {
+      return read(
+          request, query, it -> condition.test(it) ? ofResult.apply(it) : WebReply.WAIT_EXPIRED);
+    }
     return answer(
         request,
         reply -> {
@@ -266,11 +267,17 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
     var reply = new CompletableFuture<WebReply>();
     track(underWay, reply);
     var unused =
-        (closed ? completedFuture(CLOSED) : completedFuture(reply).thenCompose(work))
+        (closed
+                ? completedFuture(CLOSED)
+                : completedFuture(request).thenCompose(any -> work.apply(reply)))
             .whenComplete(
                 (result, failure) -> {
-                  if (!reply.isDone()) {
-                    reply.complete(failure == null && result != null ? result : failed(failure));
+                  if (failure == null) {
+                    reply.complete(result);
+                  } else if (failure.getCause() instanceof RequestIdReusedException) {
+                    reply.complete(REUSED);
+                  } else {
+                    reply.completeExceptionally(failure);
                   }
                 });
     return reply;
@@ -286,16 +293,6 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
 
   private static Duration millis(String header) {
     return Duration.ofMillis(Long.parseLong(header));
-  }
-
-  private static WebReply failed(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof RequestIdReusedException) {
-      return WebReply.of(422, "This " + ID + " was used for another request.");
-    }
-    cause = cause != null ? cause : new NullPointerException("the function has returned no reply");
-    LOG.warn("an HTTP request has failed, and is answered with 500", LogText.redact(cause));
-    return WebReply.of(500, cause.toString());
   }
 
   private static CompletionStage<WebReply> refuse(String reason) {

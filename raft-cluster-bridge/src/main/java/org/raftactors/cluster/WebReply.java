@@ -15,8 +15,8 @@ import org.raftactors.UnknownReason;
  * The answer to an HTTP request, for any server.
  *
  * @param status the HTTP status
- * @param body a {@code String}, which is sent as plain text, or another value, which is sent as
- *     JSON
+ * @param body a {@code String}, which is sent as plain text, a {@code byte[]}, which is sent as it
+ *     is, or another value, which is sent as JSON
  * @param headers further headers
  */
 public record WebReply(int status, Object body, Map<String, String> headers) {
@@ -82,7 +82,7 @@ public record WebReply(int status, Object body, Map<String, String> headers) {
   }
 
   /**
-   * {@return this reply with a further header}
+   * {@return this reply with a header, which replaces one of the same name}
    *
    * @param name the name of the header
    * @param value its value

@@ -49,12 +49,16 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
   private static final String REPEAT = "There is no outcome yet, so repeat the request: ";
 
   private static final String ID = "[\\w-]{1,64}";
-  private static final String EMAIL = "/{email:[^\\p{Cc} @]{1,64}@[^\\p{Cc} @]{1,190}}";
+  private static final String EMAIL = "/{email:[^\\p{Cc} @\\x2F]{1,64}@[^\\p{Cc} @\\x2F]{1,190}}";
   private static final String CUSTOMER = "/customers/{customer:" + ID + "}";
   private static final String NAME = "/{subscription:" + ID + "}";
   private static final String SUBSCRIPTION = CUSTOMER + "/subscriptions" + NAME;
   private static final String PLAN = "/{every:monthly|minutely}/{seats:[1-9]\\d{0,3}}";
   private static final String INVOICE = CUSTOMER + "/invoices" + NAME + "/{period:0|[1-9]\\d{0,8}}";
+
+  /** An invoice's id as one parameter, whose slash is escaped. */
+  private static final String INVOICE_BY_ID =
+      CUSTOMER + "/invoices/{invoice:" + ID + "\\x2F(0|[1-9]\\d{0,8})}";
 
   WebRoutes routes() {
     return new WebRoutes()
@@ -67,9 +71,9 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
             "GET " + SUBSCRIPTION,
             it -> read(it, new GetSubscription(customer(it), subscription(it))))
         .on("GET " + INVOICE, it -> read(it, invoice(it)))
-        .on(
-            "GET " + INVOICE + "/outcome",
-            it -> readWhen(it, invoice(it), BillingApi::hasOutcome, BillingApi::reply))
+        .on("GET " + INVOICE + "/outcome", it -> outcome(it, invoice(it)))
+        .on("GET " + INVOICE_BY_ID, it -> read(it, invoiceById(it)))
+        .on("GET " + INVOICE_BY_ID + "/outcome", it -> outcome(it, invoiceById(it)))
         .on("GET /addresses" + EMAIL, it -> read(it, new GetOwner(it.path("email"))))
         .otherwise(
             it -> completedStage(WebReply.of(400, "'" + it + "' is not one of these:\n" + RULES)));
@@ -105,6 +109,14 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
 
   private static String subscription(WebCall call) {
     return call.path("subscription");
+  }
+
+  private CompletionStage<WebReply> outcome(WebCall call, GetInvoice invoice) {
+    return readWhen(call, invoice, BillingApi::hasOutcome, BillingApi::reply);
+  }
+
+  private static GetInvoice invoiceById(WebCall call) {
+    return new GetInvoice(customer(call), call.path("invoice"));
   }
 
   private static GetInvoice invoice(WebCall call) {

@@ -8,6 +8,7 @@ import static org.raftactors.examples.billing.Protocol.CODECS;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -128,6 +129,8 @@ class BillingHttpTest {
           400 PUT /customers/bob/email/b%00b@example.com | no blank, control code or /
           200 PUT /customers/ann/subscriptions/news/monthly/2 | "cents":1800
           200 GET /customers/ann/invoices/news/0/outcome | "PAID"
+          200 GET /customers/ann/invoices/news%2F0 | "PAID"
+          400 PUT /customers/bob/email/b%2Fb@example.com | no blank, control code or /
           404 GET /customers/ann/invoices/news/1 | {}
           200 DELETE /customers/ann/subscriptions/news | "renews":false
           200 GET /customers/ann/subscriptions/news | "periods":1
@@ -170,7 +173,7 @@ class BillingHttpTest {
   void waitingCaller_isToldToAskAgain_whenTheServerStops() throws Exception {
     try (TestCluster cluster = cluster();
         WebServer server = open(cluster);
-        var caller = new Socket("127.0.0.1", server.port())) {
+        var caller = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
       String request = "GET /customers/ann/invoices/news/0/outcome HTTP/1.1\r\nHost: a\r\n\r\n";
       caller.getOutputStream().write(request.getBytes(UTF_8));
       ask(server, "GET /customers/ann"); // The server has then read the earlier request, too.

@@ -96,6 +96,13 @@ class WalletSettingsTest {
         .isTrue();
   }
 
+  @Test
+  void misspeltServerSetting_isRefused() throws IOException {
+    Config config = settings(Map.of("http-tsl.key", "wallet.key"));
+
+    assertThatThrownBy(() -> WalletService.start(config)).hasMessageContaining("http-tsl");
+  }
+
   private static void assertIsProduction(Config config) {
     assertThat(config.getBoolean(BOOTSTRAP)).isFalse();
     assertThat(config.getString(DIRECTORY)).isEqualTo("/volume");

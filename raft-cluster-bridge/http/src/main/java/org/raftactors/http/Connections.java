@@ -163,8 +163,14 @@ final class Connections {
       hold(held + (written.isComplete() ? 0 : reply.length));
       if (ends) {
         int seconds = request.isEnded() ? 0 : 2;
-        Runnable close = channel::close;
-        written.onComplete(any -> channel.eventLoop().schedule(close, seconds, SECONDS));
+        Runnable close =
+            () -> {
+              var unused = channel.close();
+            };
+        written.onComplete(
+            any -> {
+              var unused = channel.eventLoop().schedule(close, seconds, SECONDS);
+            });
       } else {
         written.onSuccess(any -> readOn());
       }

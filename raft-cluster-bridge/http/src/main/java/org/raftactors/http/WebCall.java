@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
 
@@ -43,12 +44,12 @@ public final class WebCall extends WebRequest {
   private WebCall(
       String method,
       String path,
-      boolean valid,
+      List<String> segments,
       String query,
       Function<String, @Nullable String> headers,
       byte[] body) {
     super(method, path, query, body, headers);
-    this.segments = valid ? List.of((method + " " + path).split("/", -1)) : List.of();
+    this.segments = segments;
     this.query = query;
     this.body = body;
   }
@@ -57,13 +58,20 @@ public final class WebCall extends WebRequest {
       String method, String target, Function<String, @Nullable String> headers, byte[] body) {
     var parts = new QueryStringDecoder(ORIGIN.matcher(target).replaceFirst(""));
     String raw = parts.rawPath();
-    boolean valid = !BAD_ESCAPE.matcher(raw).find() && !ESCAPED_SLASH.matcher(raw).find();
-    valid = valid && parts.path().indexOf(NOT_UTF_8) < 0; // Different keys would become equal.
-    return new WebCall(method, valid ? parts.path() : raw, valid, parts.rawQuery(), headers, body);
+    // With invalid bytes, different keys would become equal.
+    if (BAD_ESCAPE.matcher(raw).find() || parts.path().indexOf(NOT_UTF_8) >= 0) {
+      return new WebCall(method, raw, List.of(), parts.rawQuery(), headers, body);
+    }
+    List<String> segments =
+        Stream.of((method + " " + raw).split("/", -1))
+            .map(each -> new QueryStringDecoder(each).path())
+            .toList();
+    String path = ESCAPED_SLASH.matcher(raw).find() ? raw : parts.path();
+    return new WebCall(method, path, segments, parts.rawQuery(), headers, body);
   }
 
   /**
-   * {@return the decoded value of a parameter in the path}
+   * {@return the decoded value of a parameter in the path, in which %2F has become a slash}
    *
    * @param name the name that stands in the route's braces
    */
@@ -84,7 +92,11 @@ public final class WebCall extends WebRequest {
       throw new BadRequestException("The query '" + query + "' needs two hex digits after each %.");
     }
     var all = new QueryStringDecoder(query, UTF_8, false, Integer.MAX_VALUE, true).parameters();
-    return all.getOrDefault(name, List.of()).stream().findFirst();
+    Optional<String> value = all.getOrDefault(name, List.of()).stream().findFirst();
+    if (value.orElse("").indexOf(NOT_UTF_8) >= 0) {
+      throw new BadRequestException("The parameter '" + name + "' of the query must be in UTF-8.");
+    }
+    return value;
   }
 
   /** {@return a copy of the body, which may be empty} */

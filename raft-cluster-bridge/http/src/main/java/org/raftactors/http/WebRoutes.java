@@ -19,7 +19,8 @@ import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the handler of a request by its method and path. The first route that fits wins.
+ * Chooses the handler of a request by its method and path. The first route that fits wins. A route
+ * for {@code GET} also answers {@code HEAD}.
  *
  * <p>One thread calls all handlers, so <b>a handler must not block</b>. Give blocking work to an
  * executor with a bounded queue. The stage may complete on any thread. If a handler throws, or its
@@ -32,11 +33,27 @@ public final class WebRoutes {
 
   private record Segment(String name, Pattern rule) {}
 
-  private record Route(List<Segment> path, Function<WebCall, CompletionStage<WebReply>> handler) {}
+  private record Route(List<Segment> path, Function<WebCall, CompletionStage<WebReply>> handler) {
+    String method() {
+      return path.get(0).rule.pattern().strip();
+    }
+
+    boolean takes(String method) {
+      String own = path.get(0).rule.pattern();
+      return own.equals(method) || (own.equals("GET ") && method.equals("HEAD "));
+    }
+
+    boolean hasPathOf(WebCall call) {
+      boolean fits = path.size() == call.segments.size();
+      for (int i = 1; fits && i < path.size(); i++) {
+        fits = path.get(i).rule.matcher(call.segments.get(i)).matches();
+      }
+      return fits;
+    }
+  }
 
   private final List<Route> routes = new CopyOnWriteArrayList<>();
-  private volatile Function<WebCall, CompletionStage<WebReply>> otherwise =
-      call -> completedFuture(WebReply.of(404, "There is no route for '" + call + "'."));
+  private volatile Function<WebCall, CompletionStage<WebReply>> otherwise = this::notFound;
 
   /** Begins without routes. */
   public WebRoutes() {}
@@ -61,7 +78,7 @@ public final class WebRoutes {
   }
 
   /**
-   * Replaces the answer 404. No route fits a path with an invalid escape or an escaped slash.
+   * Replaces the answers 404 and 405. No route fits a path with an invalid escape.
    *
    * @param handler answers the requests that fit no route
    * @return these routes
@@ -102,21 +119,27 @@ public final class WebRoutes {
       return WebReply.of(400, bad.reason);
     }
     LOG.warn("an HTTP request has failed, and is answered with 500", LogText.redact(cause));
-    return WebReply.of(500, cause.toString());
+    return WebReply.of(500, "The request has failed. The log of this node has the cause.");
   }
 
   private Function<WebCall, CompletionStage<WebReply>> handlerOf(WebCall call) {
     for (Route route : routes) {
-      boolean fits = route.path.size() == call.segments.size();
-      for (int i = 0; fits && i < route.path.size(); i++) {
-        fits = route.path.get(i).rule.matcher(call.segments.get(i)).matches();
-      }
-      if (fits) {
+      if (route.hasPathOf(call) && route.takes(call.segments.get(0))) {
         call.names = route.path.stream().map(Segment::name).toList();
         return route.handler;
       }
     }
     return otherwise;
+  }
+
+  private CompletionStage<WebReply> notFound(WebCall call) {
+    String text = "There is no route for '" + call + "'.";
+    var others = routes.stream().filter(route -> route.hasPathOf(call)).map(Route::method);
+    String allowed = String.join(", ", others.distinct().toList());
+    return completedFuture(
+        allowed.isEmpty()
+            ? WebReply.of(404, text)
+            : WebReply.of(405, text).withHeader("Allow", allowed));
   }
 
   private static Segment segment(String text) {

@@ -198,7 +198,14 @@ public final class WebServer implements AutoCloseable {
     if (closing) {
       call.endWaits();
     }
-    request.response().closeHandler(gone -> call.abandon());
+    request
+        .response()
+        .closeHandler(
+            gone -> {
+              call.abandon();
+              // A handler that never replies must not keep its memory for ever.
+              var unusedEnd = reply.completeOnTimeout(NO_OUTCOME, 60, SECONDS);
+            });
     boolean fits = bytesForRequests >= 0 || bytes <= Connections.SMALL_BYTES;
     var unused = (fits ? routes.answer(call) : completedFuture(BUSY)).thenAccept(reply::complete);
     var unusedSent =
@@ -224,12 +231,17 @@ public final class WebServer implements AutoCloseable {
     }
     byte[] body;
     try {
-      boolean isText = reply.body() instanceof String;
-      body =
-          ((isText ? reply.body() : WebJson.MAPPER.writeValueAsString(reply.body())) + "\n")
-              .getBytes(UTF_8);
-      response.setStatusCode(reply.status()).headers().clear();
-      response.putHeader("content-type", isText ? "text/plain; charset=UTF-8" : "application/json");
+      String type = "application/octet-stream";
+      if (reply.body() instanceof byte[] bytes) {
+        body = bytes;
+      } else if (reply.body() instanceof String text) {
+        body = (text + "\n").getBytes(UTF_8);
+        type = "text/plain; charset=UTF-8";
+      } else {
+        body = (WebJson.MAPPER.writeValueAsString(reply.body()) + "\n").getBytes(UTF_8);
+        type = "application/json";
+      }
+      response.setStatusCode(reply.status()).headers().clear().add("content-type", type);
       reply.headers().forEach((name, it) -> response.putHeader(name.toLowerCase(Locale.ROOT), it));
     } catch (IOException | RuntimeException e) {
       send(request, WebRoutes.failed(e), ends);

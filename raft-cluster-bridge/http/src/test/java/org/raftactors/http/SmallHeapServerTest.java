@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.http.Sockets.head;
 import static org.raftactors.http.Sockets.post;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,7 +92,9 @@ class SmallHeapServerTest {
               .on("GET /new", call -> completedFuture(WebReply.of(200, ofTheNode.length)))
               .on("GET /large", call -> completedFuture(large))
               .otherwise(call -> new CompletableFuture<>());
-      System.out.println(WebServer.open("127.0.0.1", 0, routes).port());
+      int port = WebServer.open("127.0.0.1", 0, routes).port();
+      new FileOutputStream(FileDescriptor.out)
+          .write((port + "\n").getBytes(StandardCharsets.US_ASCII));
       System.in.readAllBytes(); // The process ends with that of the test.
       System.exit(0);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,11 +31,14 @@ class WebRoutesTest {
 
   record Amount(long cents) {}
 
+  record Reading(OffsetDateTime at, double value, List<String> tags) {}
+
   private final WebRoutes routes =
       new WebRoutes()
           .on("GET /items/{number:\\d{1,3}}", call -> ok("number " + call.path("number")))
           .on("GET /items/{name}", call -> ok(call.path("name") + call.query("q").orElse("")))
           .on("GET /a.b", call -> ok(call.header("X-Name").orElse("") + call.path("misspelt")))
+          .on("POST /readings", call -> ok(call.json(Reading.class)))
           .on("POST /amounts", call -> ok(call.json(Amount.class)))
           .on("POST /orders", call -> ok(call.json(Order.class)));
 
@@ -45,15 +49,18 @@ class WebRoutesTest {
     "GET /items/%c3%a4+b?q=c+d;e&q=f, 200 ä+bc d;e",
     "GET http://host:1/items/a, 200 a",
     "GET /items/a?q=%z, 400 The query 'q=%z' needs",
-    "GET /items/a%2fb, 404 There is no route for 'GET /items/a%2fb'",
+    "GET /items%2fb, 404 There is no route for 'GET /items%2fb'",
     "GET /items/a%z, 404",
     "GET /items/%ff, 404",
     "GET /items/, 404",
     "GET /items/a/b, 404",
     "GET /axb, 404",
-    "PUT /items/a, 404",
+    "PUT /items/a, 405",
+    "HEAD /items/a, 200 a",
+    "GET /items/a%2fb, 200 a/b",
+    "GET /items/a?q=%fc, 400 The parameter 'q'",
     "OPTIONS *, 404",
-    "GET /a.b, 500 java.lang.IllegalArgumentException: the route of 'GET /a.b' has no {misspelt}",
+    "GET /a.b, 500 The request has failed.",
   })
   void request_getsTheFirstRouteThatFits(String request, String reply) {
     assertThat(ask(request, "")).startsWith(reply);
@@ -91,12 +98,17 @@ class WebRoutesTest {
           orders | {"lines": [], "day": null, "due": "2030-01-02T03:04:05Z"} | 200 Order[lines=[], due=Optional[2030
           orders | {"lines": [], "due": "soon"} | 400 The field 'due' must have the type Instant.
           orders | {"lines": [], "day": "x"} | 400 The field 'day' must be one of [MONDAY,
+          orders | {"lines": [], "due": 1799000000000} | 400 The field 'due' is not valid: a time
+          readings | {"at": "2030-01-05T00:30+02:00", "value": 1, "tags": []} | 200 Reading[at=2030-01-05T00:30+02:00
+          readings | {"value": 1e999} | 400 The field 'value' is not valid: the number
+          readings | {"value": "NaN"} | 400 The field 'value'
+          readings | {"tags": ["\\ud83d"]} | 400 The field 'tags[0]' is not valid: the text
           orders | {"lines": [null]} | 400 The field 'lines[0]' is missing or null.
           orders | {"lines": [{"count": 1}]} | 400 The field 'lines[0].item' is missing or null.
           orders | {"lines": [{"item": 1, "count": 1}]} | 400 The field 'lines[0].item' must have the type String.
           orders | {"lines": [{"item": "a", "count": 0}]} | 400 The field 'lines[0]' is not valid: count must be
           """)
-  void json_isReadStrictly_andAFaultNamesItsField(String path, String body, String reply) {
+  void json_isReadStrictlyAndAFaultNamesItsField(String path, String body, String reply) {
     assertThat(ask("POST /" + path, body)).startsWith(reply);
   }
 

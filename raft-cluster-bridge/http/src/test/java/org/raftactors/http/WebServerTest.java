@@ -45,6 +45,7 @@ class WebServerTest {
       case "slow" -> slowReply;
       case "never" -> new CompletableFuture<>();
       case "throws" -> throw new IllegalStateException("broken");
+      case "bytes" -> completedFuture(WebReply.of(200, new byte[] {65}));
       case "busy" -> completedFuture(WebReply.of(503, "busy"));
       case "large" -> completedFuture(WebReply.of(200, "x".repeat(16 << 20)));
       case "json" -> completedFuture(WebReply.of(201, Map.of("a", 1)).withHeader("Location", "/b"));
@@ -68,11 +69,12 @@ class WebServerTest {
         .endsWith("\r\n\r\n{\"a\":1}\n");
     assertThat(callers.ask("GET /größe")).contains("text/plain").endsWith("GET /größe 0\n");
     assertThat(callers.ask("GET /split")).startsWith("HTTP/1.1 500").doesNotContain("\r\na: b");
-    assertThat(callers.ask("GET /throws")).startsWith("HTTP/1.1 500").contains("broken");
+    assertThat(callers.ask("GET /throws")).startsWith("HTTP/1.1 500").doesNotContain("broken");
+    assertThat(callers.ask("GET /bytes")).contains("octet-stream").endsWith("\r\n\r\nA");
   }
 
   @Test
-  void rejection_endsItsConnection_andTheRequestsBehindIt() throws IOException {
+  void rejection_endsItsConnectionAndTheRequestsBehindIt() throws IOException {
     assertThat(rest(callers.send(head("GET /busy") + head("GET /next"))))
         .startsWith("HTTP/1.1 503")
         .contains("connection: close")
@@ -93,7 +95,7 @@ class WebServerTest {
   }
 
   @Test
-  void badRequests_getTheirStatus_andReachNoHandler() throws IOException {
+  void badRequests_getTheirStatusAndReachNoHandler() throws IOException {
     String chunked = head("POST /a", "Transfer-Encoding: chunked");
     String chunks = ("10000\r\n" + "x".repeat(1 << 16) + "\r\n").repeat(17) + "0\r\n\r\n";
 
@@ -130,7 +132,7 @@ class WebServerTest {
   }
 
   @Test
-  void halfSentBodies_makeRoomForNewOnes_butSmallOnesStay() throws IOException {
+  void halfSentBodies_makeRoomForNewOnes_whileSmallOnesStay() throws IOException {
     Socket small = callers.send(head("POST /a", "Content-Length: 1", CLOSE));
     List<Socket> large = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -155,7 +157,7 @@ class WebServerTest {
   }
 
   @Test
-  void callerThatDoesNotRead_getsNoFurtherWork_andIsDropped() throws IOException {
+  void callerThatDoesNotRead_getsNoFurtherWorkAndIsDropped() throws IOException {
     Socket deaf = callers.send(head("GET /large").repeat(5));
     assertThat(deaf.getInputStream().read()).isEqualTo('H');
 
@@ -165,7 +167,7 @@ class WebServerTest {
   }
 
   @Test
-  void close_waitsForReplies_andThenAnswersUnknown() throws IOException {
+  void close_waitsForRepliesAndThenAnswersUnknown() throws IOException {
     Socket slow = callers.send(head("GET /slow"));
     Socket never = callers.send(head("GET /never"));
     awaitCalls(2);

@@ -1,5 +1,7 @@
 package org.raftactors.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -36,7 +38,9 @@ final class JsonFields {
       try {
         check("", body, TREES.readTree(json));
       } catch (IOException anotherFormat) {
-        // Spring has converted the body, so it is valid, but it is not JSON.
+        if (body instanceof Record) { // Spring has converted it, but it cannot be checked.
+          throw new Requests.Refusal(415, "The body must be JSON.");
+        }
       }
     }
   }
@@ -49,6 +53,8 @@ final class JsonFields {
     } else if ((value instanceof Integer || value instanceof Long) && json.doubleValue() % 1 != 0) {
       throw new Requests.Refusal(
           400, "The field '" + path + "' must be a whole number, but is " + json + ".");
+    } else if (value instanceof String text && !UTF_8.newEncoder().canEncode(text)) {
+      throw new Requests.Refusal(400, "The field '" + path + "' has half of a surrogate pair.");
     } else if (value instanceof Record && json.isObject()) {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);

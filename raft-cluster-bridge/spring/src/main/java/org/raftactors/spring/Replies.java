@@ -69,7 +69,8 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     reply.headers().forEach(entity::header);
     // With a type, Spring does not negotiate, and so never answers an applied write with 406.
     if (reply.headers().keySet().stream().noneMatch("Content-Type"::equalsIgnoreCase)) {
-      entity.header("Content-Type", reply.body() instanceof String ? TEXT : "application/json");
+      String other = reply.body() instanceof byte[] ? "octet-stream" : "json";
+      entity.header("Content-Type", reply.body() instanceof String ? TEXT : "application/" + other);
     }
     entities.get().handleReturnValue(entity.body(reply.body()), type, container, request);
   }

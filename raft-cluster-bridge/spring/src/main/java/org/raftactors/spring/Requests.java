@@ -1,5 +1,6 @@
 package org.raftactors.spring;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.servlet.http.HttpServletRequest;
@@ -60,9 +61,14 @@ final class Requests {
       return known;
     }
     // The server reuses its request after the answer, so later steps must not read from it.
+    // An id has the text that @RequestHeader gives, so retries match ids that a controller has
+    // made.
     Map<String, String> headers = new HashMap<>();
     for (String name : List.of(ID, "Request-Timeout-Ms")) {
-      headers.put(name, servlet.getHeader(name));
+      String value = servlet.getHeader(name);
+      if (value != null) {
+        headers.put(name, new String(value.getBytes(UTF_8), ISO_8859_1));
+      }
     }
     var request =
         new WebRequest(

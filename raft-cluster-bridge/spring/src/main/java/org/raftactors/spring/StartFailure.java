@@ -3,6 +3,8 @@ package org.raftactors.spring;
 import java.util.function.Supplier;
 import org.raftactors.cluster.storage.PassingFailure;
 import org.springframework.boot.ExitCodeGenerator;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /**
  * Tells Spring Boot the exit code of a node that cannot start. The exception carries the code
@@ -13,6 +15,16 @@ final class StartFailure extends RuntimeException implements ExitCodeGenerator {
   private static final long serialVersionUID = 1L;
 
   private final boolean mayPass;
+
+  /** Lets Spring Boot print the message instead of all stack traces. */
+  static final class Analyzer extends AbstractFailureAnalyzer<StartFailure> {
+    @Override
+    protected FailureAnalysis analyze(Throwable all, StartFailure failure) {
+      String action =
+          "Remove that cause, and start again. With --debug, the log has the stack trace.";
+      return new FailureAnalysis(failure.getMessage(), action, failure);
+    }
+  }
 
   StartFailure(Throwable cause, boolean mayPass) {
     super("The node cannot start: " + cause.getMessage(), cause);

@@ -102,6 +102,7 @@ class ControllersTest {
           """
           /add    | {"by":1}                                  | field 'name'
           /add    | {"name":null,"by":1}                      | field 'name'
+          /add    | {"name":"\\ud83d","by":1}                  | field 'name' has half
           /add    | {"name":"a"}                              | field 'by'
           /add    | {"name":"a","by":null}                    | field 'by'
           /add    | {"name":"a","by":"many"}                  | field 'by'
@@ -131,6 +132,11 @@ class ControllersTest {
   void appliedWrite_isAnswered_despiteItsAcceptHeader() {
     assertThat(answer("/add", add("accept", 1), ID, "1", "Accept", "text/html"))
         .isEqualTo("200 {\"sum\":1}");
+  }
+
+  @Test
+  void exception_reachesSpringsHandlers_fromAReplyFunction() {
+    assertThat(answer("/absent", null)).startsWith("404 ");
   }
 
   @Test

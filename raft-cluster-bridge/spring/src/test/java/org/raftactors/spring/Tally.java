@@ -28,12 +28,14 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
 /** The application of the tests, which compiles with both versions of Spring Boot. */
 @Configuration(proxyBeanMethods = false)
@@ -120,6 +122,15 @@ class Tally {
     @GetMapping("/sums/{name}")
     Object read(@PathVariable("name") String name) {
       return raft.read(name);
+    }
+
+    @GetMapping("/absent")
+    Object absent() {
+      return raft.read(
+          "absent",
+          sum -> {
+            throw new ResponseStatusException(HttpStatus.NOT_FOUND);
+          });
     }
 
     @GetMapping("/wait")

@@ -89,7 +89,7 @@ class ShopCallersTest {
   }
 
   @Test
-  void stop_tellsWaitingCallersToAskAgain_butNotThoseWhoseChangeWasSent() throws Exception {
+  void stop_tellsWaitingCallersToAskAgain_unlessTheirChangeWasSent() throws Exception {
     ActorSystem<Void> system = startShop();
     Socket waiting = send("POST /carts/hanging/items/fig");
     Socket finishing = send("POST /carts/slow1/items/fig");

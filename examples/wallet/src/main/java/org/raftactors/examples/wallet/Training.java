@@ -37,7 +37,8 @@ public final class Training {
           .toList()
           .forEach(it -> it.toCompletableFuture().join());
       for (String it : "POST /a/deposit/9,POST /a/transfer/b/1,GET /a,GET /a/json".split(",", -1)) {
-        try (var socket = new Socket("127.0.0.1", ports.get(4))) {
+        try (var socket =
+            new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), ports.get(4))) {
           String head = "%1$s HTTP/1.0\r\nIdempotency-Key: %1$s\r\n\r\n".formatted(it);
           socket.getOutputStream().write(head.getBytes(UTF_8));
           System.out.println(

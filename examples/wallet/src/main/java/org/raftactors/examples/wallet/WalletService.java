@@ -42,6 +42,12 @@ public final class WalletService {
   }
 
   static ActorSystem<Void> start(Config config) {
+    for (String key : config.root().keySet()) { // A misspelt http-tls would leave TLS off.
+      if (key.matches("http-(?!(host|port|max-requests|tls)$).*|https-.*")) {
+        throw new ConfigException.BadValue(
+            key, "the settings are http-host, http-port, http-max-requests and http-tls");
+      }
+    }
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "wallet", config);
     try {
       var unused = serve(system);

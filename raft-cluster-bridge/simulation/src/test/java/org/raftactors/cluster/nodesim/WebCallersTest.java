@@ -33,7 +33,7 @@ class WebCallersTest {
   }
 
   @Test
-  void id_coversTheWholeRequest_andMatchesThatOfThePathAlone() {
+  void id_coversTheWholeRequestAndMatchesThatOfThePathAlone() {
     var earlier = RequestId.of("1", "POST /a");
     answer(cluster.on(1).call(it -> it.proposeOnce("a set old", earlier))).resultOrThrow();
 
@@ -51,7 +51,8 @@ class WebCallersTest {
     assertThat(answer(write(post("", "", ID, "3", TIMEOUT, "1s"), "a set bad")).toString())
         .contains("400", TIMEOUT, "'1s'");
     var failing = call(it -> it.read(post("", ""), "a", state -> WebReply.of(1 / none(), state)));
-    assertThat(answer(failing).status()).isEqualTo(500);
+    Throwable failure = answer(failing.handle((any, e) -> e));
+    assertThat(failure).hasCauseInstanceOf(ArithmeticException.class);
     assertThat(state()).isEqualTo("new");
   }
 
@@ -88,7 +89,7 @@ class WebCallersTest {
   }
 
   @Test
-  void wait_takesNoPlace_andEndsWithItsTimeItsCallerOrTheStop() {
+  void wait_takesNoPlaceAndEndsWithItsTimeItsCallerOrTheStop() {
     WebRequest left = post("", "");
     var gone = await(left, "never");
     var brief = await(post("", "", TIMEOUT, "2000"), "never");
@@ -96,6 +97,11 @@ class WebCallersTest {
     var paid = await(post("", ""), "paid");
     answer(call(it -> it.writeRepeatable(post("", ""), "a set paid", WebCallersTest::ok)));
     assertThat(answer(paid)).isEqualTo(ok("paid"));
+    var once =
+        call(
+            it ->
+                it.readWhen(post("", ""), "a", "paid"::equals, Duration.ZERO, WebCallersTest::ok));
+    assertThat(answer(once)).isEqualTo(ok("paid"));
     cluster.on(1).process().execute(left::abandon);
     cluster.nodes.pass(3);
     assertThat(gone).isDone();

@@ -35,6 +35,7 @@ public final class Inbox {
   private final AtomicInteger size = new AtomicInteger();
 
   /** Is set while a thread runs callbacks. */
+  @SuppressWarnings("ThreadLocalUsage") // The callbacks of one inbox may use another.
   private final ThreadLocal<@Nullable List<Task>> afterCallbacks = new ThreadLocal<>();
 
   public Inbox(Executor executor) {
