@@ -55,7 +55,8 @@ final class WalletServer {
     Config place = BenchmarkServer.configuration(arguments);
     // A bulk load has no impatient callers, so it keeps the library's longer deadline.
     Config config =
-        ConfigFactory.parseResources("wallet.conf")
+        ConfigFactory.parseString("raft-actors.node.partitions = 4")
+            .withFallback(ConfigFactory.parseResources("wallet.conf"))
             .withoutPath("raft-actors.admin")
             .withoutPath("raft-actors.node.client.exactly-once.deadline");
     for (String path :

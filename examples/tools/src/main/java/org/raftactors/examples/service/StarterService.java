@@ -54,6 +54,7 @@ public final class StarterService extends MoneyService {
     String id = "n" + (node + 1);
     List<String> jvm = new ArrayList<>(List.of("-Draft-actors.node.node-id=" + id));
     jvm.add("-Draft-actors.node.bootstrap=on");
+    jvm.add("-Draft-actors.node.partitions=4");
     jvm.add("-Dpekko.remote.artery.canonical.hostname=" + hosts.get(node).address());
     jvm.add("-Dpekko.remote.artery.canonical.port=" + remotingPorts.get(node));
     jvm.add("-Draft-actors.admin.server.port=" + adminPorts.get(node));
