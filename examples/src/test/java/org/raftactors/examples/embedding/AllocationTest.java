@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -49,7 +50,8 @@ class AllocationTest {
                 system -> APPLICATIONS.computeIfAbsent(system, Wallet::application))
             .start();
     NodeId leader = cluster.leaderOf("alice");
-    client = cluster.client(leader, APPLICATIONS.get(cluster.system(leader)));
+    client =
+        cluster.client(leader, Objects.requireNonNull(APPLICATIONS.get(cluster.system(leader))));
   }
 
   @AfterAll

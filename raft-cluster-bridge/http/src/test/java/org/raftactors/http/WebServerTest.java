@@ -189,7 +189,7 @@ class WebServerTest {
   }
 
   @Test
-  void rehearsal_sendsOnlyReads_andEndsAfterItsRequestsOrItsTime() {
+  void rehearsal_sendsOnlyReadsAndEndsAfterItsRequestsOrItsTime() {
     var routes = new WebRoutes().otherwise(this::answer);
     WebRehearsal.run(routes, Duration.ZERO, List.of("/a"));
     assertThat(calls).isEmpty();
