@@ -1,9 +1,10 @@
 package org.raftactors.testkit.simulation.check;
 
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
@@ -51,7 +52,11 @@ public final class Confirmations {
   private final Rounds[] rounds;
 
   /** When each request for a read index left first. */
-  private final Map<Question, Long> questions = new HashMap<>();
+  private final Map<Question, Long> questions =
+      new TreeMap<>(
+          Comparator.<Question>comparingLong(it -> it.request().readId())
+              .thenComparingLong(it -> it.request().term())
+              .thenComparingLong(it -> it.follower().value()));
 
   /** For each replica, when its latest request left that made a majority with a leader. */
   private final long[] paired;
