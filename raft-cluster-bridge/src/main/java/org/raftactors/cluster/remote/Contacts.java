@@ -152,6 +152,11 @@ final class Contacts {
     configured.stream()
         .filter(node -> noneAnswers || silent.contains(node.id()))
         .forEach(node -> places.add(Place.of(node)));
+    if (noneAnswers) { // The nodes may have moved since the map and the settings were written.
+      contacts.entrySet().stream()
+          .filter(each -> isOwn(each.getValue()))
+          .forEach(each -> places.add(each.getKey()));
+    }
     places.removeIf(place -> place.host().isEmpty());
     contacts.keySet().retainAll(places);
     places.forEach(place -> contacts.computeIfAbsent(place, any -> new Contact(round)));

@@ -91,6 +91,19 @@ class ContactsTest {
   }
 
   @Test
+  void lastAnsweringAddress_isStillProbed_whileNoNodeAnswers() {
+    contacts.discovered(List.of(new Place("moved", 1)));
+    hear("moved", "n3", "own");
+    contacts.discovered(List.of());
+
+    for (int round = 0; round < 10; round++) {
+      assertThat(contacts.nextRound(MAP)).as("round %d", round).contains(new Place("moved", 1));
+    }
+    rounds(2, () -> hear("b", "n2", "own"));
+    assertThat(contacts.nextRound(MAP)).doesNotContain(new Place("moved", 1));
+  }
+
+  @Test
   void relay_isANodeThatIsWell_ifThereIsOne() {
     hearConnectedToN3("a", "n1", true);
     assertThat(contacts.relays(MAP)).containsEntry(new NodeId("n3"), new NodeId("n1"));
