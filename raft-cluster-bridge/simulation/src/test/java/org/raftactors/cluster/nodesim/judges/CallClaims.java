@@ -10,7 +10,6 @@ import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.CallHistory.Call;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /** Tells when the finding {@code calls-waiting} cannot be true, as {@link Claims} does. */
 record CallClaims(Site site, Machine asked) {
@@ -41,7 +40,7 @@ record CallClaims(Site site, Machine asked) {
     long oldest = ofKind.stream().mapToLong(Call::madeAtMillis).min().orElse(0);
     long mostMillis = asked.clock().millis() - oldest + SAME_TIME_MILLIS;
     return finding.figures().get("calls") > ofKind.size()
-        || (finding.figures().get("oldestMillis") > mostMillis && !site.anyHas(Mark.CLOCK_JUMPED))
+        || (finding.figures().get("oldestMillis") > mostMillis && !site.hasHadAClockJump())
         || ofKind.stream()
             .map(call -> call.order().account())
             .filter(text::contains)

@@ -57,7 +57,7 @@ final class Claims {
 
     refute("host-unresolved second-journal of-later-release", (claims, finding) -> true);
     refute("pekko-member-stuck", (claims, finding) -> !claims.hasTwoMembersAtOneAddress());
-    refute("log-time-ahead", (claims, finding) -> !claims.site.anyHas(Mark.CLOCK_JUMPED));
+    refute("log-time-ahead", (claims, finding) -> !claims.site.hasHadAClockJump());
     refuteAt("waiting-commands-unchecked", Claims::isWell);
     refuteAt("waiting-commands-unreadable", Claims::isWell);
     refute("states-differ", (claims, finding) -> !claims.site.anyHas(Mark.DIVERGED));

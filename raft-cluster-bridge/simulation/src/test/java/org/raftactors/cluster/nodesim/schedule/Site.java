@@ -211,6 +211,11 @@ public final class Site {
     return anyHas(Mark.LOST_DISK) || anyHas(Mark.LOST_SNAPSHOTS) || anyHas(Mark.LOST_REPLICA);
   }
 
+  /** Tells whether any clock has jumped. A log keeps that time when the machine has gone. */
+  public boolean hasHadAClockJump() {
+    return marks.values().stream().anyMatch(each -> each.contains(Mark.CLOCK_JUMPED));
+  }
+
   /** Tells whether any machine has a mark. */
   public boolean anyHas(Mark mark) {
     return machines.stream().anyMatch(machine -> marks(machine).contains(mark));
