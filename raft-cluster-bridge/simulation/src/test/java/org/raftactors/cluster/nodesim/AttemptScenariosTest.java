@@ -336,7 +336,7 @@ class AttemptScenariosTest {
       ask(at -> at.propose("a note " + "x".repeat(200_000))).resultOrThrow();
     }
     cluster.ask(cluster.node(1), at -> at.takeSnapshot(partitionOf("a"), Duration.ofMinutes(1)));
-    cluster.pass(1);
+    cluster.pass(3); // After a shorter cut, the link may still deliver the entries.
     cluster.site.network().heal();
     cluster.pass(10);
     var monitor = Monitor.get(cluster.node(3).process().system());

@@ -49,6 +49,8 @@ class MovedNodesTest {
       }
       // Slow disks keep the old addresses in the map for a while.
       founders.forEach(each -> each.device().syncTime(Duration.ofMillis(400), Duration.ZERO));
+      world.runFor(Duration.ofSeconds(20));
+      founders.forEach(each -> each.device().syncTime(Duration.ofMillis(1), Duration.ZERO));
 
       world.runUntil(() -> site.serving().contains(joiner) || !joiner.isWanted(), PATIENCE);
       assertThat(site.serving()).contains(joiner);
