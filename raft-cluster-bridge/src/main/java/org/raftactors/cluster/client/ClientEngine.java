@@ -380,8 +380,8 @@ public final class ClientEngine {
 
   /** Makes the sender of a session, or one for requests that carry their own ids. */
   public HostedSender sender(HostedGate gate, boolean session) {
-    HostedSender sender =
-        new HostedSender(environment, traffic, gate, session, exactlyOnce.sessionTimeToLive());
+    Duration life = session ? exactlyOnce.sessionTimeToLive() : exactlyOnce.idTimeToLive();
+    HostedSender sender = new HostedSender(environment, traffic, gate, session, life);
     senders.add(sender); // if a close has missed it, nothing is admitted any more
     return sender;
   }

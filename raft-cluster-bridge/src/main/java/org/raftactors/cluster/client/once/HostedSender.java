@@ -64,6 +64,9 @@ public final class HostedSender {
   /** The map that all routes fit. */
   private ClusterMap map;
 
+  /** The least difference between the wall clock and the monotonic clock since the last leap. */
+  private long offsetMillis = Long.MAX_VALUE;
+
   private long usedAt;
   private boolean stopped;
   private boolean closed;
@@ -305,8 +308,27 @@ public final class HostedSender {
     completions.add(() -> call.receiver.accept(end));
   }
 
+  /**
+   * Deadlines stand still while the machine is suspended, but the partitions forget ids meanwhile.
+   * Only the wall clock shows that. Unsent calls end too, because their callers may have retried at
+   * another node. A partition refuses the calls of an expired session itself.
+   */
+  private void followSuspension() {
+    long offset = environment.process().currentTimeMillis() - environment.now() / 1_000_000;
+    offsetMillis = Math.min(offsetMillis, offset);
+    if (!session && offset - offsetMillis >= timeToLive.toMillis() / 2) {
+      offsetMillis = offset;
+      endHeld(call -> true, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+      for (HostedRoute route : routes.values()) {
+        route.calls.expire(Long.MAX_VALUE);
+        route.advance();
+      }
+    }
+  }
+
   /** Runs one input. Returns the ends that it brought, to be run without the lock. */
   private synchronized Runnable step(Runnable input) {
+    followSuspension();
     followMap();
     input.run();
     if (completions.isEmpty()) {

@@ -1,0 +1,59 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.network.Network;
+
+/** The monotonic clock of a suspended machine stands still, so no deadline ends its requests. */
+@Tag("long")
+class SuspendedCallerTest {
+
+  @Test
+  void writeInDoubt_isNotSentAgain_afterItsIdHasExpired() {
+    String life = "raft-actors.node.client.exactly-once.id-time-to-live";
+    try (var cluster = new WaitingCluster(Map.of(life, "1m", "raft-actors.node.partitions", 1))) {
+      int leader = Integer.parseInt(cluster.nodes.leaders().get(0).substring(1));
+      Machine machine = cluster.nodes.node(leader % 3 + 1);
+      Caller caller = cluster.on(leader % 3 + 1);
+      Caller other = cluster.on(leader);
+      cluster.propose(caller, "a set none");
+      var network = cluster.nodes.site.network();
+      var others = Set.of("n" + leader, "n" + ((leader + 1) % 3 + 1));
+      network.add(Network.Fault.cut(others, Set.of(machine.name())));
+      var write = caller.call(it -> it.proposeOnce("a set old", RequestId.forCommand("old")));
+      cluster.nodes.pass(1);
+      assertThat(stateAt(cluster, other)).isEqualTo("old");
+
+      caller.process().pause();
+      machine.clock().standStill(true);
+      for (int second = 0; second < 200; second += 5) {
+        cluster.propose(other, "a set new");
+        cluster.nodes.pass(5);
+      }
+      network.heal();
+      machine.clock().standStill(false);
+      caller.process().resume();
+      cluster.nodes.pass(40);
+
+      assertThat(stateAt(cluster, other)).isEqualTo("new");
+      assertThat(write.join()).isNotInstanceOf(ProposalResult.Rejected.class);
+      cluster.propose(caller, "a set later");
+    }
+  }
+
+  private static String stateAt(WaitingCluster cluster, Caller at) {
+    return cluster
+        .nodes
+        .answer(at.call(it -> it.read("a", ReadLevel.LINEARIZABLE)))
+        .resultOrThrow();
+  }
+}
