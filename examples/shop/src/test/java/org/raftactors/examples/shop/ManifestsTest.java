@@ -71,7 +71,7 @@ class ManifestsTest {
         .isEqualTo(pod.mounted(Namespace.VOLUME));
     assertThat(config.getBoolean("raft-actors.node.bootstrap")).isFalse();
     assertThat(config.getInt("http-port")).isEqualTo(pod.manifests().port("http"));
-    assertThat(config.getInt("raft-actors.node.partitions")).isEqualTo(4);
+    assertThat(config.getInt("raft-actors.node.partitions")).isEqualTo(1);
   }
 
   /** With other values, the pods of release 0.6.0 would not find their volumes or each other. */
