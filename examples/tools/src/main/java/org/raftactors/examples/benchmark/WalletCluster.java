@@ -150,7 +150,7 @@ final class WalletCluster implements Bank {
                 figures.put(
                     cost,
                     Results.thousandths(
-                        (sum(after, cost) - sum(before, cost)) / Math.max(1.0, done))));
+                        (double) (sum(after, cost) - sum(before, cost)) / Math.max(1, done))));
     parts.stream()
         .filter(part -> part.has(Callers.FIRST_ERROR))
         .findFirst()
