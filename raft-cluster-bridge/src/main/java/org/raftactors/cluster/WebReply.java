@@ -26,7 +26,13 @@ public record WebReply(int status, Object body, Map<String, String> headers) {
   private static final String EARLIER_ATTEMPT =
       "\nAn earlier attempt with this id may have been applied.";
 
-  /** Copies the headers. */
+  /**
+   * Copies the headers.
+   *
+   * @param status the HTTP status
+   * @param body text, bytes or a value for JSON
+   * @param headers further headers
+   */
   public WebReply {
     Objects.requireNonNull(body, "the body of a reply must not be null");
     headers = Map.copyOf(headers);
