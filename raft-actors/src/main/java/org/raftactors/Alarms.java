@@ -1,7 +1,7 @@
 package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.shared.AlarmCounters;
+import org.raftactors.internal.actor.shared.AlarmCounters;
 
 /**
  * Counters of events that must never happen, since the start of the actor system. Alert on any

@@ -28,7 +28,7 @@ import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.codec.cbor.CborSealedTypes;
 import org.raftactors.codec.cbor.CborText;
 import org.raftactors.codec.cbor.CborVersion;
-import org.raftactors.pekko.Versions;
+import org.raftactors.internal.support.pekko.Versions;
 
 /**
  * A codec for records, and for anything else that Jackson can handle, as CBOR. Most programs get

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.raftactors.stream.CommandIds;
-import org.raftactors.stream.WatchedCommands;
+import org.raftactors.internal.commands.stream.CommandIds;
+import org.raftactors.internal.commands.stream.WatchedCommands;
 
 /**
  * A log entry whose commands the state machine has applied: an element of {@link RaftStreams}.

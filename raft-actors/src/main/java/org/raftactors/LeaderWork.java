@@ -5,7 +5,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.raftactors.actor.LeaderWorkers;
+import org.raftactors.internal.actor.LeaderWorkers;
 
 /**
  * Work that runs where a partition is led: an actor that is started once the leader has applied

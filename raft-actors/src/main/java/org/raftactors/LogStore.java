@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.log.JournalWriter;
-import org.raftactors.pekko.PluginDeletion;
+import org.raftactors.internal.actor.log.JournalWriter;
+import org.raftactors.internal.support.pekko.PluginDeletion;
 
 /**
  * Gives a replica the operations on its log that a Pekko journal does not offer. A lambda

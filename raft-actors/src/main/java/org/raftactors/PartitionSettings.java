@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.SavedSnapshot;
-import org.raftactors.settings.PartitionSection;
-import org.raftactors.settings.SettingNames;
+import org.raftactors.internal.support.settings.PartitionSection;
+import org.raftactors.internal.support.settings.SettingNames;
 
 /**
  * The settings of a partition, as they stand in {@code raft-actors.partition} and are documented

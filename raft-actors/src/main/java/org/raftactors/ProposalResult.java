@@ -3,7 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.util.RejectionDetails;
+import org.raftactors.internal.support.util.RejectionDetails;
 
 /**
  * The outcome of a proposal. Every proposal gets exactly one; where the proposer's node or network

@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
-import org.raftactors.tracing.TracedPayloads;
+import org.raftactors.internal.support.tracing.TracedPayloads;
 
 /**
  * Asks a partition to replicate and apply hosted entries: the requests of sessions, request ids,

@@ -7,10 +7,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.stream.FollowedCommand;
-import org.raftactors.stream.LogFeed;
-import org.raftactors.stream.LogSource;
-import org.raftactors.stream.LogSource.Emits;
+import org.raftactors.internal.commands.stream.FollowedCommand;
+import org.raftactors.internal.commands.stream.LogFeed;
+import org.raftactors.internal.commands.stream.LogSource;
+import org.raftactors.internal.commands.stream.LogSource.Emits;
 
 /**
  * Streams of the commands that a partition has applied, in log order, each once. They leave out

@@ -2,7 +2,7 @@ package org.raftactors;
 
 import java.util.Optional;
 import org.raftactors.core.reshape.Span;
-import org.raftactors.reshape.Birth;
+import org.raftactors.internal.commands.reshape.Birth;
 
 /**
  * A log entry at which keys leave a partition or come to it.

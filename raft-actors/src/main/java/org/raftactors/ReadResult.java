@@ -3,7 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.util.RejectionDetails;
+import org.raftactors.internal.support.util.RejectionDetails;
 
 /**
  * The outcome of a read. A read changes nothing, so one that was not answered can always be tried

@@ -3,7 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.util.RejectionDetails;
+import org.raftactors.internal.support.util.RejectionDetails;
 
 /**
  * A rejected write or read. It tells why the request was rejected, and whether a retry can help.

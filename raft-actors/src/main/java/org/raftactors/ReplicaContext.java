@@ -1,6 +1,6 @@
 package org.raftactors;
 
-import org.raftactors.replay.OfflineContext;
+import org.raftactors.internal.offline.replay.OfflineContext;
 
 /**
  * Tells a {@link StateMachineFactory} which replica it serves, and lets the storage of the state

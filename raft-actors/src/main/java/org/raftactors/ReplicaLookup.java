@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
-import org.raftactors.format.Feature;
-import org.raftactors.reshape.Birth;
-import org.raftactors.reshape.ReshapeWatch;
+import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.commands.reshape.ReshapeWatch;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * Tells a replica where the others of its partition are, also those that become members later. A

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.machine.StartLimiter;
+import org.raftactors.internal.actor.machine.StartLimiter;
 
 /**
  * Progress of the replicas of an actor system that were started together. Later releases tell more:

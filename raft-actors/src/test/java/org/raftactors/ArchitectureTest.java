@@ -23,7 +23,7 @@ import java.util.UUID;
 @AnalyzeClasses(packages = "org.raftactors", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
-  private static final String ACTOR = "org.raftactors.actor";
+  private static final String ACTOR = "org.raftactors.internal.actor";
   private static final String MACHINE = ACTOR + ".machine";
   private static final String CORE = "org.raftactors.core..";
   private static final String TESTKIT = "org.raftactors.testkit..";
@@ -83,11 +83,11 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage(
               "org.raftactors",
-              "org.raftactors.actor..",
-              "org.raftactors.apply..",
+              "org.raftactors.internal.actor..",
+              "org.raftactors.internal.commands.apply..",
               "org.raftactors.codec..",
-              "org.raftactors.link..",
-              "org.raftactors.loop..",
+              "org.raftactors.internal.network.link..",
+              "org.raftactors.internal.support.loop..",
               "org.raftactors.snapshot..",
               "org.raftactors.backup..")
           .should()
@@ -106,16 +106,16 @@ class ArchitectureTest {
           .resideInAPackage("org.raftactors.snapshot..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("org.raftactors.actor..");
+          .resideInAnyPackage("org.raftactors.internal.actor..");
 
   @ArchTest
   static final ArchRule applyingKnowsNeitherSnapshotsNorTheReplica =
       noClasses()
           .that()
-          .resideInAPackage("org.raftactors.apply..")
+          .resideInAPackage("org.raftactors.internal.commands.apply..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("org.raftactors.snapshot..", "org.raftactors.actor..");
+          .resideInAnyPackage("org.raftactors.snapshot..", "org.raftactors.internal.actor..");
 
   @ArchTest
   static final ArchRule theReplicaHasLayers =
@@ -176,7 +176,7 @@ class ArchitectureTest {
   static final ArchRule theCoreIsDrivenByTheActorAndItsSimulatorAlone =
       noClasses()
           .that(
-              not(resideInAPackage("org.raftactors.actor.."))
+              not(resideInAPackage("org.raftactors.internal.actor.."))
                   .and(not(resideInAPackage(CORE)))
                   .and(not(resideInAPackage(SIMULATION))))
           .should()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.raftactors.util.RejectionDetails;
+import org.raftactors.internal.support.util.RejectionDetails;
 
 class RejectionTest {
 

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.UnusableSnapshotException;
-import org.raftactors.util.PosixFiles;
 
 /**
  * Backups as files. Everything here blocks, and reads or writes a backup of any size through one

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * The bytes of a backup, all numbers little-endian.

@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.util.Hashes;
 
 /**
  * Produces a backup as it is read, with no more than one buffer in memory. The snapshot of a

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.util.Hashes;
 
 /**
  * Reads a backup from its first byte to its last and checks all of it. A snapshot must be read to

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.raftactors.util.PosixFiles;
+import org.raftactors.internal.support.util.PosixFiles;
 
 /**
  * Objects as files that only their owner may read. If the directory is open to its group and closed

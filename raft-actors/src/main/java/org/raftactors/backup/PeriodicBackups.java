@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * One backup in a store, under a name that the user has chosen. It passes through a local file,

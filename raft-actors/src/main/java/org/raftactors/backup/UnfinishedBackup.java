@@ -16,7 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
-import org.raftactors.util.PosixFiles;
+import org.raftactors.internal.support.util.PosixFiles;
 
 /**
  * A backup that is being written: a locked file of its own, which gets the backup's name once it is

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.pekko.Versions;
+import org.raftactors.internal.support.pekko.Versions;
 
 /**
  * Writes the rare messages as CBOR, by the names of their fields: fields that a later version adds

@@ -7,7 +7,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
-import org.raftactors.util.Hashes;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * Log entries in a row, the same bytes on the wire and in the journal. Each is a frame: payload

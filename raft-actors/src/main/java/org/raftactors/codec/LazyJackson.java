@@ -5,7 +5,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.raftactors.pekko.LazyMapperSerializer;
+import org.raftactors.internal.support.pekko.LazyMapperSerializer;
 
 /**
  * Pekko's serializers with Jackson, except that the first message makes the mapper. Pekko makes

@@ -14,6 +14,9 @@ final class MessageNames {
 
   private static final String PATH = "raft-actors.cbor-names";
 
+  /** This class has moved, and has left an empty interface for copied serialization bindings. */
+  private static final String EMPTIED = "org.raftactors.cluster.rollback.NodeNotes";
+
   private final Map<String, String> classesByName = new HashMap<>();
   private final Map<String, String> namesByClass = new HashMap<>();
 
@@ -32,7 +35,8 @@ final class MessageNames {
    * such an entry names a class that has moved since, the default of this release takes its place.
    */
   private static String presentClass(String name, String configured, ClassLoader loader) {
-    if (loader.getResource(configured.replace('.', '/') + ".class") != null) {
+    if (!configured.equals(EMPTIED)
+        && loader.getResource(configured.replace('.', '/') + ".class") != null) {
       return configured;
     }
     ConfigValue present = ConfigFactory.defaultReference(loader).getObject(PATH).get(name);

@@ -10,8 +10,8 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.VoteResponse;
-import org.raftactors.format.Feature;
-import org.raftactors.util.Hashes;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * The envelope of everything that one replica says to another. It names both ends, so that a

@@ -25,7 +25,7 @@ import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
-import org.raftactors.pekko.Versions;
+import org.raftactors.internal.support.pekko.Versions;
 
 /**
  * Gives Pekko the binary formats of this package: what replicas and clients say to each other while

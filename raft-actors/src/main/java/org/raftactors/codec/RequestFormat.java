@@ -16,8 +16,8 @@ import org.raftactors.Token;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.post.Trace;
-import org.raftactors.tracing.TracedPayloads;
-import org.raftactors.tracing.TracedPayloads.Traces;
+import org.raftactors.internal.support.tracing.TracedPayloads;
+import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
 
 /**
  * {@link Propose} and {@link Read}: version, what kind of answer, the reference to answer to, the

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.pekko.DivertedRef;
+import org.raftactors.internal.support.pekko.DivertedRef;
 
 /**
  * References as an actor system writes and resolves them. Looks the resolver up late: serializers

@@ -18,9 +18,9 @@ import org.raftactors.codec.cbor.CborComparison;
 import org.raftactors.codec.cbor.CborComparison.Rigor;
 import org.raftactors.codec.cbor.CborExactReader;
 import org.raftactors.codec.cbor.CborRemedies;
+import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

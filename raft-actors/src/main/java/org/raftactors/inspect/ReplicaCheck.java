@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.raftactors.apply.AppliedDigest;
+import org.raftactors.internal.commands.apply.AppliedDigest;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.UnusableSnapshotException;

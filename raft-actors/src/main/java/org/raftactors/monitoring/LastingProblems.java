@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionId;
-import org.raftactors.process.Stages;
+import org.raftactors.internal.support.process.Stages;
 import org.slf4j.Logger;
 
 /**

@@ -23,7 +23,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RejectReason;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;

@@ -27,15 +27,15 @@ final class OwnMessages {
           "codec.KeyedCodec",
           "PlainCodecs",
           "StateMachine",
-          "actor.machine.evaluating.Evaluation",
-          "actor.machine.answering.ResultWriter",
-          "actor.machine.starting.StagedSource",
+          "internal.actor.machine.evaluating.Evaluation",
+          "internal.actor.machine.answering.ResultWriter",
+          "internal.actor.machine.starting.StagedSource",
           "cluster.ProjectionTarget",
           "cluster.RaftProjection",
-          "cluster.projection.ClusterMarks",
-          "cluster.projection.Offset",
-          "cluster.projection.RowPages",
-          "cluster.projection.Runner",
+          "cluster.internal.client.projection.ClusterMarks",
+          "cluster.internal.client.projection.Offset",
+          "cluster.internal.client.projection.RowPages",
+          "cluster.internal.client.projection.Runner",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",
           "journal.machine.Command",
@@ -56,7 +56,7 @@ final class OwnMessages {
           "state.rows.ScheduledRows",
           "state.rows.SnapshotParser",
           "state.rows.SplitPart",
-          "stream.AppliedCommand");
+          "internal.commands.stream.AppliedCommand");
 
   private OwnMessages() {}
 

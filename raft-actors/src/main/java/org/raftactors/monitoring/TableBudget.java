@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.hosted.TableUsage;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.memory.HeapUse;
-import org.raftactors.memory.MemoryPlan;
+import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapUse;
+import org.raftactors.internal.support.memory.MemoryPlan;
 
 /**
  * The heap that all replicas of an actor system, leaders and followers, have for request ids,

@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionId;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /** What the replicas of an actor system have noticed about the writes of their commands. */

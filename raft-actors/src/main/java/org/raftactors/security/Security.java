@@ -23,9 +23,9 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.process.Stages;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

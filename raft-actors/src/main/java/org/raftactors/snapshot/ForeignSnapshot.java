@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.apply.HostedState;
 import org.raftactors.core.hosted.ResultMemory;
+import org.raftactors.internal.commands.apply.HostedState;
 
 /**
  * A snapshot whose bytes are somewhere else than in the store of a replica, such as in a backup.

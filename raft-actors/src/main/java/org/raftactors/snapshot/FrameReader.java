@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
-import org.raftactors.apply.WriteDigest;
+import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.util.Hashes;
 
 /**
  * Reads a snapshot frame by frame and hands out nothing that is not checked. Holds one frame.

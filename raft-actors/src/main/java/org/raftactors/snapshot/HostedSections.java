@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.raftactors.apply.HostedState;
-import org.raftactors.apply.HostedView;
 import org.raftactors.core.hosted.HostedRestore;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.HostedView;
 
 /**
  * The bytes in the chunks of kind 2, all numbers little-endian: the index above which entries

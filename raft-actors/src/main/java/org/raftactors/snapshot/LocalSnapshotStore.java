@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * Snapshots as files of one directory per replica. A draft has the ending {@code .draft}; to

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.reshape.Span;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * The snapshot files of a replica that does not run. Creates and removes nothing, not even drafts.

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.util.FullDisk;
-import org.raftactors.util.PosixFiles;
+import org.raftactors.internal.support.util.FullDisk;
+import org.raftactors.internal.support.util.PosixFiles;
 
 /** The machine's file system, for one directory. */
 final class RealFiles implements FileOperations {

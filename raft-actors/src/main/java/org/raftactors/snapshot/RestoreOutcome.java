@@ -3,7 +3,7 @@ package org.raftactors.snapshot;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.StateMachine;
-import org.raftactors.apply.HostedState;
+import org.raftactors.internal.commands.apply.HostedState;
 
 /**
  * Outcome of restoring a state machine.

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
-import org.raftactors.apply.HostedState;
+import org.raftactors.internal.commands.apply.HostedState;
 import org.raftactors.monitoring.ApplicationFailures;
 
 /**

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Writes a snapshot that belongs to no replica, and that lasts only until it is closed. */
 @InternalApi

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotSettings;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * The disk on which the default store keeps snapshots. Every method blocks, and changes no file.

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
-import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.commands.apply.WriteDigest;
 
 /**
  * The bytes of a snapshot, all numbers little-endian.

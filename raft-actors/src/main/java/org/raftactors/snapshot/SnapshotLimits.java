@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.settings.SettingsReader;
-import org.raftactors.tracing.Tracing;
+import org.raftactors.internal.support.settings.SettingsReader;
+import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Resources that the snapshots of all partitions of an actor system share: threads that may block,

@@ -3,7 +3,7 @@ package org.raftactors.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
-import org.raftactors.apply.WriteDigest;
+import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.monitoring.FailureCode;
 
 /**

@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.apply.HostedView;
-import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.util.Hashes;
+import org.raftactors.internal.commands.apply.HostedView;
+import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * Takes a state and writes it as chunks into a draft. Holds one chunk; what is before it is on its

@@ -19,7 +19,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.remoting.ConnectionWatch;
+import org.raftactors.internal.network.remoting.ConnectionWatch;
 
 /**
  * Sends one snapshot to one other replica, and ends. Waits for a permit of the node; looks for the

@@ -17,11 +17,11 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.process.Stages;
-import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

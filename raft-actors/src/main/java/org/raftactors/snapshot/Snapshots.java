@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
-import org.raftactors.apply.DigestedView;
-import org.raftactors.apply.HostedState;
-import org.raftactors.apply.HostedView;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.commands.apply.DigestedView;
+import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.HostedView;
 import org.raftactors.monitoring.SnapshotEffort;
 
 /**

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.snapshot.SnapshotFiles;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.util.PosixFiles;
 
 /** The archive and its schedule on a store that fails, crashes and is shared. */
 class BackupArchiveTest {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.VoteResponse;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** A wall clock and the sender's level stand behind what releases without them read. */
 class ClockInAnswersTest {

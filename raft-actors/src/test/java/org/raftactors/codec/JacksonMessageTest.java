@@ -28,9 +28,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.RangeChange;
 import org.raftactors.ReshapeResult;
 import org.raftactors.core.reshape.Span;
-import org.raftactors.stream.FollowedEntry;
-import org.raftactors.stream.FollowedOutcomes;
-import org.raftactors.stream.FollowedPage;
+import org.raftactors.internal.commands.stream.FollowedEntry;
+import org.raftactors.internal.commands.stream.FollowedOutcomes;
+import org.raftactors.internal.commands.stream.FollowedPage;
 
 /** Messages that go by Pekko's serializer with Jackson can grow. */
 class JacksonMessageTest {

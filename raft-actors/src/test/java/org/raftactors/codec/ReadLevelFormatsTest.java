@@ -18,7 +18,7 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.TimeoutNow;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** Leases and tokens stand behind what releases without them read. */
 class ReadLevelFormatsTest {

@@ -8,8 +8,6 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
-import org.raftactors.calls.CallOutcome;
-import org.raftactors.calls.CallValue;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
@@ -18,9 +16,11 @@ import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Trace;
 import org.raftactors.core.post.WatchAnswer;
 import org.raftactors.core.post.WatchRequest;
-import org.raftactors.recording.Changes;
-import org.raftactors.tracing.TracedPayloads;
-import org.raftactors.tracing.TracedPayloads.Traces;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.support.tracing.TracedPayloads;
+import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
 
 /**
  * What recording partitions and their clients send about messages between keys, calls, traces and

@@ -23,7 +23,7 @@ import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
-import org.raftactors.reshape.Birth;
+import org.raftactors.internal.commands.reshape.Birth;
 
 class FirstCampaignTest {
   private static final ReplicaId SELF = new ReplicaId(1);

@@ -22,7 +22,7 @@ import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
 import org.raftactors.core.write.DurableState;
-import org.raftactors.util.Succession;
+import org.raftactors.internal.support.util.Succession;
 
 class LeaderProbeTest {
 

@@ -29,7 +29,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.StoredEvents;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -44,6 +43,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.StoredSnapshots;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 class KeyTrafficTest {
   private static final long SECOND = 1_000_000_000;

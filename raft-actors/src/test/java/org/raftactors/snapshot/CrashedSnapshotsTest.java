@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.fixtures.files.Volume;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * A crash before each single operation on the file system, with everything that may be left of what

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.SnapshotView;
-import org.raftactors.apply.WriteDigest;
 import org.raftactors.fixtures.files.SimulatedDisk;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Really damaged files: found, reported by name, never handed out. */
 class DamagedSnapshotsTest {

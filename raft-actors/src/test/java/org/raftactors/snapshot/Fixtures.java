@@ -13,7 +13,7 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Replicas, labels and states for tests. */
 final class Fixtures {

@@ -20,10 +20,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.SnapshotView;
-import org.raftactors.apply.HostedProgress;
-import org.raftactors.apply.HostedState;
-import org.raftactors.apply.HostedView;
-import org.raftactors.apply.RecordedStep;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Failure;
@@ -52,6 +48,10 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.HostedView;
+import org.raftactors.internal.commands.apply.RecordedStep;
 
 /** Snapshots of version 3. */
 class HostedSnapshotsTest {

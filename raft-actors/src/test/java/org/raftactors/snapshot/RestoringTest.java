@@ -17,8 +17,8 @@ import org.raftactors.ApplyContext;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.apply.DigestedView;
-import org.raftactors.apply.WriteDigest;
+import org.raftactors.internal.commands.apply.DigestedView;
+import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.monitoring.SnapshotEffort;
 
 /** The newest good snapshot, else an older one, else a word that there is none. */

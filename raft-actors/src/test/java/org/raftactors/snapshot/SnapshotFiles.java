@@ -7,7 +7,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Snapshots as bytes, for tests of what carries them. */
 public final class SnapshotFiles {

@@ -34,7 +34,7 @@ import org.raftactors.SnapshotSettings;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.log.Payload;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** A sender and a receiver, with a bad link between them, and with ends that end. */
 @Tag("long")

@@ -14,7 +14,10 @@ public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
 
   private static final List<String> LOGGERS =
       List.of(
-          "org.raftactors.actor", "org.raftactors.snapshot", "org.apache.pekko.persistence.typed");
+          "org.raftactors.actor",
+          "org.raftactors.internal.actor",
+          "org.raftactors.snapshot",
+          "org.apache.pekko.persistence.typed");
 
   @Override
   public void beforeAll(ExtensionContext context) {

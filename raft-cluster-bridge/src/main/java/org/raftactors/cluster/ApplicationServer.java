@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.internal.support.storage.PassingFailure;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.cluster.storage.PassingFailure;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.raftactors.cluster.partitions.ChangeOutcomes;
-import org.raftactors.cluster.state.MapChanges;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
 
 /**
  * Small texts of the application that concern the whole cluster, such as a feature switch. They are

@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import java.util.Objects;
-import org.raftactors.cluster.system.ApplicationPart;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
 
 /**
  * An application that runs beside the main application of a cluster, with codecs and partitions of

@@ -4,13 +4,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RaftStreams;
-import org.raftactors.cluster.client.ApplicationRoutes;
-import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.routing.Routes;
-import org.raftactors.cluster.post.NodePost;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.state.ApplicationCheck;
-import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.internal.client.ApplicationRoutes;
+import org.raftactors.cluster.internal.client.ClientEngine;
+import org.raftactors.cluster.internal.client.routing.Routes;
+import org.raftactors.cluster.internal.runtime.post.NodePost;
+import org.raftactors.cluster.internal.runtime.state.ApplicationCheck;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /** Makes the clients and streams of a node, for its main application and for named ones. */
 record NodeClients(

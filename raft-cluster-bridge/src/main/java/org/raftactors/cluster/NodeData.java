@@ -15,19 +15,19 @@ import java.util.stream.Stream;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.inspect.NodeFiles;
-import org.raftactors.cluster.system.ApplicationPart;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.InitialKeys;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.InitialKeys;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
+import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.format.Feature;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * The data of a stopped node, to verify it, to inspect it, and to open a partition as of an index.

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.ClientHost;
-import org.raftactors.cluster.client.Gates;
-import org.raftactors.cluster.client.routing.Routes;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.state.ApplicationCheck;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.state.ReplicaFinder;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.internal.client.ClientHost;
+import org.raftactors.cluster.internal.client.Gates;
+import org.raftactors.cluster.internal.client.routing.Routes;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.runtime.state.ApplicationCheck;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /** A node as the host of clients and streams. Thread-safe. */
 final class NodeHost implements ClientHost {

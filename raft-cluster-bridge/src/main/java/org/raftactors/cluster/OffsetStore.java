@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import java.sql.Connection;
 import javax.sql.DataSource;
-import org.raftactors.cluster.projection.JdbcOffsetStore;
+import org.raftactors.cluster.internal.client.projection.JdbcOffsetStore;
 
 /**
  * Keeps the offset of a {@link RaftProjection}, which is a text that says how far the projection

@@ -16,9 +16,9 @@ import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.projection.Target;
-import org.raftactors.stream.FollowedCommand;
-import org.raftactors.stream.WatchedCommands;
+import org.raftactors.cluster.internal.client.projection.Target;
+import org.raftactors.internal.commands.stream.FollowedCommand;
+import org.raftactors.internal.commands.stream.WatchedCommands;
 
 /** Connects a runner, which knows only bytes and offsets, to the application's types. */
 record ProjectionTarget<C, E, Q, R, T>(

@@ -21,13 +21,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.ClientHost;
-import org.raftactors.cluster.client.LevelRequest;
-import org.raftactors.cluster.client.RequestKeys;
-import org.raftactors.cluster.projection.RowPages;
+import org.raftactors.cluster.internal.client.ClientEngine;
+import org.raftactors.cluster.internal.client.ClientHost;
+import org.raftactors.cluster.internal.client.LevelRequest;
+import org.raftactors.cluster.internal.client.RequestKeys;
+import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,

@@ -1,6 +1,6 @@
 package org.raftactors.cluster;
 
-import static org.raftactors.cluster.partitions.ChangeOutcomes.refused;
+import static org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes.refused;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,27 +20,27 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.calls.CallControl;
-import org.raftactors.cluster.explain.Overview;
-import org.raftactors.cluster.moves.NodePlacement;
-import org.raftactors.cluster.partitions.ChangeOutcomes;
-import org.raftactors.cluster.partitions.PartitionViews;
-import org.raftactors.cluster.post.KeyHistory;
-import org.raftactors.cluster.post.NodePost;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.state.MapChanges;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.status.ClusterReports;
-import org.raftactors.cluster.status.ProgressWatch;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.operations.calls.CallControl;
+import org.raftactors.cluster.internal.operations.moves.NodePlacement;
+import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
+import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
+import org.raftactors.cluster.internal.operations.status.ClusterReports;
+import org.raftactors.cluster.internal.operations.status.ProgressWatch;
+import org.raftactors.cluster.internal.runtime.explain.Overview;
+import org.raftactors.cluster.internal.runtime.post.KeyHistory;
+import org.raftactors.cluster.internal.runtime.post.NodePost;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.core.post.Letter;
-import org.raftactors.format.Feature;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * The nodes of the cluster, and requests to change them, which any node takes. Obtained from {@link

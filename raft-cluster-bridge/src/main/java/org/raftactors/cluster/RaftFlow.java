@@ -17,8 +17,8 @@ import org.apache.pekko.stream.javadsl.FlowWithContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult.Committed;
-import org.raftactors.cluster.client.HeldIds;
-import org.raftactors.process.Stages;
+import org.raftactors.cluster.internal.client.HeldIds;
+import org.raftactors.internal.support.process.Stages;
 
 /**
  * Makes Pekko Streams flows that propose commands with back-pressure. A flow emits the outcome of

@@ -12,12 +12,12 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.cluster.group.GroupDirectory;
-import org.raftactors.cluster.group.GroupSize;
-import org.raftactors.cluster.group.Groups;
+import org.raftactors.cluster.internal.client.group.GroupDirectory;
+import org.raftactors.cluster.internal.client.group.GroupSize;
+import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.pekko.Versions;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.pekko.Versions;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * One partition whose replicas the application spawns as ordinary actors, without a {@link

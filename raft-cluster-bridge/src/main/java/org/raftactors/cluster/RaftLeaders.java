@@ -22,15 +22,15 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.balance.TransferRequest;
-import org.raftactors.cluster.partitions.PartitionViews;
-import org.raftactors.cluster.state.MapListeners;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.state.ReplicaFinder;
-import org.raftactors.cluster.status.LeaderWait;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.process.Stages;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.operations.balance.TransferRequest;
+import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
+import org.raftactors.cluster.internal.operations.status.LeaderWait;
+import org.raftactors.cluster.internal.runtime.state.MapListeners;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.Stages;
 
 /**
  * The leaders of the partitions: waits for them, moves them, and runs work beside those on this

@@ -21,12 +21,12 @@ import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.LeaderWork;
-import org.raftactors.cluster.projection.ClientLogs;
-import org.raftactors.cluster.projection.RowPages;
-import org.raftactors.cluster.projection.Runner;
-import org.raftactors.cluster.projection.Target;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.stream.FollowedCommand;
+import org.raftactors.cluster.internal.client.projection.ClientLogs;
+import org.raftactors.cluster.internal.client.projection.RowPages;
+import org.raftactors.cluster.internal.client.projection.Runner;
+import org.raftactors.cluster.internal.client.projection.Target;
+import org.raftactors.internal.commands.stream.FollowedCommand;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * Keeps another system up to date with the commands that an application's partitions have applied.

@@ -10,7 +10,7 @@ import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.client.waiting.WaitingReads;
+import org.raftactors.cluster.internal.client.waiting.WaitingReads;
 
 /**
  * A write or a read as a message for {@link RaftClient#ref}. The methods without a key need codecs

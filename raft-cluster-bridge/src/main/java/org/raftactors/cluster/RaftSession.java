@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ProposalResult;
-import org.raftactors.cluster.client.RequestKeys;
-import org.raftactors.cluster.client.once.HostedSender;
+import org.raftactors.cluster.internal.client.RequestKeys;
+import org.raftactors.cluster.internal.client.once.HostedSender;
 
 /**
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.

@@ -18,10 +18,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.post.Trace;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.tracing.SpanEnds;
-import org.raftactors.tracing.Tracer;
-import org.raftactors.tracing.Tracing;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.tracing.SpanEnds;
+import org.raftactors.internal.support.tracing.Tracer;
+import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Continues a caller's OpenTelemetry trace through its command, and through the messages, calls and

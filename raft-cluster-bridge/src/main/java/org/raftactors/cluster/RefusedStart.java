@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.internal.support.settings.HostCluster;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.settings.RefusalSettings;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.cluster.settings.HostCluster;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.settings.RefusalSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

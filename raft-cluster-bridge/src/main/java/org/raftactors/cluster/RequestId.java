@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Id;
-import org.raftactors.util.Hashes;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * The name that a caller gives to one request, such as an {@code Idempotency-Key} or an order

@@ -15,14 +15,14 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.client.ClientCounters;
-import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.internal.client.ClientCounters;
+import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.codec.CodecException;
+import org.raftactors.internal.support.process.Stages;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.process.Stages;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.cluster.storage.RestoreArea;
-import org.raftactors.cluster.storage.RestoreMark;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.RestoreArea;
+import org.raftactors.cluster.internal.support.storage.RestoreMark;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,11 +10,11 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.environment.NodeEnvironment;
-import org.raftactors.cluster.settings.NodePlugins;
-import org.raftactors.cluster.storage.MissedEnd;
-import org.raftactors.cluster.storage.RocksDbLogStore;
-import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.storage.MissedEnd;
+import org.raftactors.cluster.internal.support.storage.RocksDbLogStore;
+import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**

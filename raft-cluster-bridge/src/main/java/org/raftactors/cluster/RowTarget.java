@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.raftactors.Committed;
-import org.raftactors.cluster.projection.RowPages;
-import org.raftactors.cluster.projection.Target;
-import org.raftactors.post.RowPage;
-import org.raftactors.recording.Changes;
-import org.raftactors.stream.FollowedCommand;
+import org.raftactors.cluster.internal.client.projection.RowPages;
+import org.raftactors.cluster.internal.client.projection.Target;
+import org.raftactors.internal.commands.post.RowPage;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.stream.FollowedCommand;
 
 /** Turns pages and recorded changes into calls of a {@link RaftProjection.RowHandler}. */
 record RowTarget<T>(

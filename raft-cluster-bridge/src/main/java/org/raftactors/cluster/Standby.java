@@ -21,10 +21,10 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.UnusableBackupException;
-import org.raftactors.cluster.backup.StandbyDirectory;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.cluster.storage.RestoreMark;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.cluster.internal.operations.backup.StandbyDirectory;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.RestoreMark;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * One machine of a cold standby: keeps verified copies of the newest backups of one cluster, so

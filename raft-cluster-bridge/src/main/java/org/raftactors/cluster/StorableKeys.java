@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import org.raftactors.util.Hashes;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * Makes the texts of {@link KeyedRow#storableKey}. Read models store them, so they must never

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.process.ThreadContext;
-import org.raftactors.tracing.Tracing;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ThreadContext;
+import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Passes the requests of HTTP callers to a client, and turns the outcomes into {@linkplain

@@ -26,7 +26,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
-  private static final String CLIENT = "org.raftactors.cluster.client";
+  private static final String CLIENT = "org.raftactors.cluster.internal.client";
 
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
@@ -40,9 +40,9 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat(
               JavaClass.Predicates.resideInAnyPackage(
-                      "org.raftactors.actor..",
+                      "org.raftactors.internal.actor..",
                       "org.raftactors.codec..",
-                      "org.raftactors.link..",
+                      "org.raftactors.internal.network.link..",
                       "org.raftactors.persistence.rocksdb.internal..",
                       "org.rocksdb..")
                   // Clients share the check of values with leaders.
@@ -58,7 +58,7 @@ class ArchitectureTest {
   static final ArchRule theStoreIsObtainedThroughTheEnvironment =
       noClasses()
           .that()
-          .resideOutsideOfPackage("org.raftactors.cluster.environment")
+          .resideOutsideOfPackage("org.raftactors.cluster.internal.support.environment")
           .should()
           .callMethod(RocksDbStores.class, "get", ClassicActorSystemProvider.class)
           .orShould()
@@ -105,7 +105,7 @@ class ArchitectureTest {
           .that()
           .resideOutsideOfPackages(
               "org.raftactors.cluster",
-              "org.raftactors.cluster.formation..",
+              "org.raftactors.cluster.internal.support.formation..",
               "org.raftactors.cluster.node..")
           .and()
           .haveSimpleNameNotContaining("QuickFailureDetector") // It needs Pekko's internals.
@@ -117,7 +117,7 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule thePackagesHaveNoCycles =
-      slices().matching("org.raftactors.cluster.(*)..").should().beFreeOfCycles();
+      slices().matching("org.raftactors.cluster.(**)").should().beFreeOfCycles();
 
   @ArchTest
   static final ArchRule theClientHasLayers =
@@ -175,10 +175,12 @@ class ArchitectureTest {
   private static ArchRule usesNoneOf(String user, String... others) {
     return noClasses()
         .that()
-        .resideInAPackage("org.raftactors.cluster." + user)
+        .resideInAPackage("org.raftactors.cluster.." + user)
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            Stream.of(others).map(each -> "org.raftactors.cluster." + each).toArray(String[]::new));
+            Stream.of(others)
+                .map(each -> "org.raftactors.cluster.." + each)
+                .toArray(String[]::new));
   }
 }

@@ -27,7 +27,7 @@ import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.UnusableBackupException;
-import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 
 /** Whole nodes: a backup of one cluster, and what another one makes of it. */
 @Tag("release")

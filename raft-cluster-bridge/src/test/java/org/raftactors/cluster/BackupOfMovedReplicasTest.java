@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.fixtures.Await;
 
 /** More nodes than replicas: no node holds all partitions, and each can make a backup. */

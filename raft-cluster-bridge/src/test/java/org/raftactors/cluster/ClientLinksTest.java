@@ -18,9 +18,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.fixtures.Retry;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.network.clientlink.ClientLinks;
+import org.raftactors.internal.support.loop.Loops;
 
 /** The client of a real node sends its requests to the leader's node over a link. */
 @Tag("long")

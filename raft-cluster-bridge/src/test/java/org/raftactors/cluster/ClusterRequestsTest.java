@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.NodeProgress.Stage;
-import org.raftactors.cluster.bootstrap.Greeting;
-import org.raftactors.cluster.formation.ClusterView;
-import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
 
 /** Requests to the cluster as a program makes them: their stages, refusals and freshness. */
 @Tag("release")

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.raftactors.process.Stages;
+import org.raftactors.internal.support.process.Stages;
 
 /**
  * Checks that raft-actors and this module take everything that differs from run to run from their
@@ -34,7 +34,7 @@ class DeterminismTest {
   /** Packages and classes that never run in a simulation. */
   private static final List<String> NOT_SIMULATED =
       List.of(
-          "process.RealProcess", // the production side of the seam
+          "internal.support.process.RealProcess", // the production side of the seam
           "testkit", // the simulators themselves
           "cluster.testkit",
           "planted", // test code from a jar, which ArchUnit takes for main code
@@ -46,8 +46,8 @@ class DeterminismTest {
           "state.storage.Stalls",
           "state.store.StateSettings",
           "state.store.Stores", // chooses between the production side of that seam and the map
-          "link", // a model replaces the TCP links
-          "loop", // only the links and the dispatchers use it
+          "internal.network.link", // a model replaces the TCP links
+          "internal.support.loop", // only the links and the dispatchers use it
           "security", // TLS is switched off
           "cluster.dispatcher", // lanes of the event loop replace the dispatchers
           "cluster.RefusedStart"); // its thread starts only with exit-jvm = on
@@ -103,7 +103,7 @@ class DeterminismTest {
                   // It attaches its reply to a stage from Pekko. Use pipeToSelf with DirectAsk.
                   "org.apache.pekko.actor.typed.javadsl.ActorContext.ask")
               .or(DeterminismTest::takesStageFromPekko),
-          "cluster.client.routing.DirectAsk"); // unwraps the Scala future
+          "cluster.internal.client.routing.DirectAsk"); // unwraps the Scala future
 
   @ArchTest
   static final ArchRule pathsComeFromTheEnvironment =
@@ -112,8 +112,11 @@ class DeterminismTest {
           calls(
               "java.nio.file.(Path.(of|toFile)|Paths.get)\\(",
               "java.io.\\w*File\\w*(?<!Exception).<init>"),
-          "settings.LostSettings", // reads again the real files that the configuration came from
-          "cluster.storage.StorageSettings"); // computes the text of a setting, and opens no file
+          "internal.support.settings.LostSettings", // reads again the real files that the
+          // configuration came from
+          "cluster.internal.support.storage.StorageSettings"); // computes the text of a setting,
+
+  // and opens no file
 
   @ArchTest
   static final ArchRule theMachineComesFromTheEnvironment =

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.discovery.ScriptedDiscovery;
-import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.internal.map.discovery.ScriptedDiscovery;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /** Real nodes and clients whose only contact points come from Pekko Discovery. */
 @Tag("release")

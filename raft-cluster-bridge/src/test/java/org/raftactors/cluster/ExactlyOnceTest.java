@@ -26,7 +26,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.Role;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** Sessions, ids, tickets and timers while leaders die, nodes restart and one is replaced. */
 @Tag("long")

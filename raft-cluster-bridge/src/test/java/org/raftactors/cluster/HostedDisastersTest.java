@@ -23,9 +23,9 @@ import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
 @Tag("release")

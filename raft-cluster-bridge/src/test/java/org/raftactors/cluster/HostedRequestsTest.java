@@ -25,7 +25,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.core.hosted.Id;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** The meaning of each request, on one node without faults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

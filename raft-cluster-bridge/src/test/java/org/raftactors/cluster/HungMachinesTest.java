@@ -18,7 +18,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.fixtures.Await;
 
 /** A state machine that hangs stops its partition, and no other. */

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.fixtures.Await;
 
 /** Real nodes that join a cluster that exists, and leave it. */

@@ -29,7 +29,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Each partition has one replica. Node n1 leads the system partition, and n2 is asked. */

@@ -31,6 +31,8 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.Propose;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.PlannedPartition;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
@@ -38,8 +40,6 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.RecoveryRefusedException;
 import org.raftactors.cluster.recovery.StoppedNodes;
 import org.raftactors.cluster.recovery.SurvivorReport;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.inspect.Finding;
 
 /** Recoveries of real stores, and the nodes that return afterwards. */

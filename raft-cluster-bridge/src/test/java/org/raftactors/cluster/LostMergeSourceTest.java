@@ -21,11 +21,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.internal.map.system.PlanStep;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.StoppedNodes;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.cluster.system.PlanStep;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 

@@ -55,7 +55,7 @@ class ManyPartitionsTest {
           .formatted(PARTITIONS, AT_ONCE);
 
   private static final Logger STARTS =
-      (Logger) LoggerFactory.getLogger("org.raftactors.actor.machine.StartLimiter");
+      (Logger) LoggerFactory.getLogger("org.raftactors.internal.actor.machine.StartLimiter");
 
   @TempDir Path directory;
 

@@ -23,10 +23,10 @@ import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemAnswer;
-import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.SystemAnswer;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Replicas that move while real nodes run. */

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.fixtures.Await;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.support.loop.Loops;
 
 /** Real nodes with several loops, without loops, and with Pekko's own executor. */
 @Tag("long")

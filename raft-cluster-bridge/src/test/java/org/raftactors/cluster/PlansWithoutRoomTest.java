@@ -20,9 +20,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

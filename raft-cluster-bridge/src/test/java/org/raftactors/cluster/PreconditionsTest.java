@@ -16,10 +16,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.cluster.node.Preconditions;
-import org.raftactors.cluster.settings.NodePlugins;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 

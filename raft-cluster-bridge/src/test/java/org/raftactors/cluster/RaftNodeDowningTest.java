@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.monitoring.Monitor;
 
 /**

@@ -27,7 +27,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.core.Role;
 import org.raftactors.fixtures.FileTrees;
 import org.raftactors.fixtures.Retry;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
 public final class RealCluster implements AutoCloseable {

@@ -44,7 +44,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.Token;
-import org.raftactors.cluster.client.routing.Rejections;
+import org.raftactors.cluster.internal.client.routing.Rejections;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -81,7 +81,7 @@ class RejectCausesTest {
   private static final String SECRET = "secret";
 
   private final Logger logger =
-      (Logger) LoggerFactory.getLogger("org.raftactors.cluster.client.routing.Rejections");
+      (Logger) LoggerFactory.getLogger("org.raftactors.cluster.internal.client.routing.Rejections");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
-import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.security.Security;
 import org.slf4j.LoggerFactory;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.formation.NameWatch;
+import org.raftactors.cluster.internal.support.formation.NameWatch;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -15,7 +15,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.GatedRegisters.Gate;
-import org.raftactors.cluster.placement.MoveStep;
-import org.raftactors.cluster.system.Plan;
-import org.raftactors.cluster.system.Plan.Phase;
-import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.internal.map.placement.MoveStep;
+import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.map.system.Plan.Phase;
+import org.raftactors.cluster.internal.map.system.PlanStep;
 
 /**
  * Stops a split, a merge and a move at each of their steps, each in partitions of its own, and then

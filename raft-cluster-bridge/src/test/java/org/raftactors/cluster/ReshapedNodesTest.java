@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.GatedRegisters.Gate;
-import org.raftactors.cluster.system.PlanStep;
+import org.raftactors.cluster.internal.map.system.PlanStep;
 
 /** Splits and merges on four nodes, led by their own controllers. */
 @Tag("release")

@@ -17,13 +17,13 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.bootstrap.Greeting;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.formation.Membership;
-import org.raftactors.cluster.formation.PekkoCluster;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.formation.Membership;
+import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 
 class RollingRestartTest {
 

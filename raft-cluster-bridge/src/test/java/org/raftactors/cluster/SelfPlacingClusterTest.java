@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Plan;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.Plan;
 
 /** Nodes that spread replicas over zones, and split and merge by load, without an operator. */
 @Tag("release")

@@ -39,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
-import org.raftactors.pekko.ArterySockets;
-import org.raftactors.process.RemotingSockets.Socket;
-import org.raftactors.remoting.ConnectionWatch;
+import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.pekko.ArterySockets;
+import org.raftactors.internal.support.process.RemotingSockets.Socket;
 import org.raftactors.testkit.ports.FreePorts;
 import scala.Option;
 

@@ -27,7 +27,7 @@ import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 
 /** A standby follows the backups of a real cluster, which is lost. */
 @Tag("release")

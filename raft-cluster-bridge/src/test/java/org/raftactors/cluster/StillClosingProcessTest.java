@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.storage.StoreOpening;
+import org.raftactors.cluster.internal.support.storage.StoreOpening;
 import org.slf4j.LoggerFactory;
 
 /** The process before has left its ports, and still closes its store. */

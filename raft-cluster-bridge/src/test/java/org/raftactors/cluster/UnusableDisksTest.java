@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;
 
 /** Readiness and explanations name a disk that is unusable, even if no request has met it yet. */

@@ -32,7 +32,7 @@ import org.raftactors.Rejection;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.cluster.state.NodeApplications;
+import org.raftactors.cluster.internal.runtime.state.NodeApplications;
 
 /** A client or a stream of the main application that was meant for a named application. */
 @Tag("release")

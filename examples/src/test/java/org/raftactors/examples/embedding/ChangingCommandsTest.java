@@ -30,7 +30,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.archive.PointRequest;
+import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.examples.embedding.BankBuilds.Answer;

@@ -38,8 +38,8 @@ import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.examples.wallet.Wallet.Command;
 import org.raftactors.examples.wallet.Wallet.Deposit;
 import org.raftactors.examples.wallet.Wallet.Result;
-import org.raftactors.memory.HeapUse;
-import org.raftactors.memory.MemoryPlan;
+import org.raftactors.internal.support.memory.HeapUse;
+import org.raftactors.internal.support.memory.MemoryPlan;
 
 /** Waiting reads on real nodes and in a group. The node simulation counts their reads exactly. */
 @Tag("release")

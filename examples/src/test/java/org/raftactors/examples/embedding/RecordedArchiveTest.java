@@ -28,7 +28,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.archive.PointRequest;
+import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.recipes.Ledger;
 import org.raftactors.examples.recipes.Ledger.Order;

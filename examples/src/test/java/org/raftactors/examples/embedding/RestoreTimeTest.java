@@ -20,7 +20,7 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.archive.ArchiveWatch;
+import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.state.StateStore;
 

@@ -59,12 +59,12 @@ import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RaftTracing;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.tracing.Tracing;
 
 /** Reads the spans of requests from the exporter of OpenTelemetry's SDK. */
 class TracingTest {

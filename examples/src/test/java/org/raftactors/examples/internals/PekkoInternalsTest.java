@@ -27,7 +27,7 @@ class PekkoInternalsTest {
   /** The package of each module that may use internals. */
   private static final Set<String> ALLOWED =
       Set.of(
-          "org.raftactors.pekko",
+          "org.raftactors.internal.support.pekko",
           "org.raftactors.persistence.rocksdb.pekko",
           "org.raftactors.cluster.pekko",
           "org.raftactors.journal.pekko");

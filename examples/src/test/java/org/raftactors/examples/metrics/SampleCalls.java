@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PlainCodecs;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.attempts.Attempts;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
 
 /** Gives a node the meters of calls, although its application makes none. */
 public final class SampleCalls {

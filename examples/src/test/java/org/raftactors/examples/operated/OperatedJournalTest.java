@@ -33,7 +33,7 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.archive.Pointer;
+import org.raftactors.cluster.internal.operations.archive.Pointer;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.testkit.ports.FreePorts;

@@ -46,8 +46,8 @@ import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.cluster.work.Outbox;
 import org.raftactors.cluster.work.OutboxPacket;
 import org.raftactors.cluster.work.OutboxRelay;
+import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.monitoring.Monitor;
-import org.raftactors.post.Posts;
 import org.raftactors.state.StateStore;
 
 /** Promises about messages between keys, where the messages meet other features of a node. */

@@ -19,7 +19,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.post.Posts;
+import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;

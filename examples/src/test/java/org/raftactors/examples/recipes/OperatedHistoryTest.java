@@ -35,12 +35,12 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.TicketOperators;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.util.Hashes;
 
 /** An operator follows requests, through a node that has no replica of the main application. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

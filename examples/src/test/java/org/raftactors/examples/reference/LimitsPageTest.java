@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.memory.HeapUse;
-import org.raftactors.memory.MemoryPlan;
+import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapUse;
+import org.raftactors.internal.support.memory.MemoryPlan;
 
 /** Generates the reference of limits and exit codes from constants, defaults and the commands. */
 class LimitsPageTest {

@@ -31,9 +31,9 @@ import org.raftactors.core.post.Packet;
 import org.raftactors.examples.released.Depots.Command;
 import org.raftactors.examples.released.Depots.Parcel;
 import org.raftactors.examples.released.Depots.Shelf;
-import org.raftactors.post.Carrier;
-import org.raftactors.post.Posts;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.post.Carrier;
+import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.commands.recording.Suspension;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 

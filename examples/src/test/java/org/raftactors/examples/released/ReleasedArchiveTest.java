@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.Restore;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.StateStore;
 
 /**

@@ -24,7 +24,7 @@ import org.raftactors.core.post.Letter.Stage;
 import org.raftactors.examples.released.Depots.Note;
 import org.raftactors.examples.released.Depots.Open;
 import org.raftactors.examples.released.Depots.Shelf;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /**
  * The pairs, messages, suspended keys, checkpoint and read model of a release remain and go on. All

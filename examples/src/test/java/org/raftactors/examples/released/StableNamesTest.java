@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.CodecException;
-import org.raftactors.recording.Changes.OutcomeTooLargeException;
+import org.raftactors.internal.commands.recording.Changes.OutcomeTooLargeException;
 
 /**
  * Nothing is sent or stored under the name of its class, so that a class can move. The binary

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.WebCallers;
 import org.raftactors.cluster.WebReply;
-import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.cluster.internal.client.ClientCounters;
 import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.ports.FreePorts;
 

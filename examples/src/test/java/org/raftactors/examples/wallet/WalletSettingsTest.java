@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /** The starter project takes its settings from the usual places of a Pekko application. */
 class WalletSettingsTest {

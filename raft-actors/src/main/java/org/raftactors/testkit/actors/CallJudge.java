@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.calls.CallOutcome;
 import org.raftactors.core.post.Letter;
-import org.raftactors.post.Wtf8;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.post.Wtf8;
+import org.raftactors.internal.commands.recording.Changes;
 
 /**
  * Checks the library's promises about the calls of one run. It looks only at what commands have

@@ -1,7 +1,7 @@
 package org.raftactors.testkit.actors;
 
 import java.util.function.UnaryOperator;
-import org.raftactors.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallKind;
 
 /** Is implemented by the storages of a {@link Plan} whose state machines have handlers. */
 public interface CallSource {

@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
-import org.raftactors.actor.StorageStalled;
+import org.raftactors.internal.actor.StorageStalled;
 
 /** Tells the crashes of replicas that a fault explains from those that must be bugs. */
 final class CrashCause {

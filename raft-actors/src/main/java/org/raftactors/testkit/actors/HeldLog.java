@@ -41,7 +41,8 @@ interface HeldLog extends AutoCloseable {
     private static final List<String> LOGGERS =
         List.of(
             "org.raftactors.actor.",
-            "org.raftactors.calls.",
+            "org.raftactors.internal.actor.",
+            "org.raftactors.internal.commands.calls.",
             "org.raftactors.monitoring.",
             "org.raftactors.snapshot.",
             "org.raftactors.state.storage.",

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
 import org.raftactors.core.post.Letter;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
 
 /**
  * Attempts the calls of a {@link LocalPartition} for a unit test, in the order in which they were

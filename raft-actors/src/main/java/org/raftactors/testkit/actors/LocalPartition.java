@@ -15,12 +15,6 @@ import org.raftactors.Codecs;
 import org.raftactors.ReadBack;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.actor.machine.applying.EntryContext;
-import org.raftactors.actor.machine.host.DecodingFailure;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
-import org.raftactors.calls.StoredCalls;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
@@ -31,11 +25,17 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Post;
-import org.raftactors.post.StoredCommands;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
+import org.raftactors.internal.actor.machine.host.DecodingFailure;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.StoredCommands;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.memory.HeapShare;
 
 /**
  * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its

@@ -11,11 +11,11 @@ import org.raftactors.LogCompactedException;
 import org.raftactors.LogStreamException;
 import org.raftactors.RaftPartition;
 import org.raftactors.Token;
-import org.raftactors.stream.FollowLog;
-import org.raftactors.stream.FollowedEntry;
-import org.raftactors.stream.FollowedPage;
-import org.raftactors.stream.LogCursor;
-import org.raftactors.stream.LogFeed;
+import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.commands.stream.FollowedEntry;
+import org.raftactors.internal.commands.stream.FollowedPage;
+import org.raftactors.internal.commands.stream.LogCursor;
+import org.raftactors.internal.commands.stream.LogFeed;
 import org.raftactors.testkit.Fault;
 
 /**

@@ -23,16 +23,16 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.actor.PartitionParent;
-import org.raftactors.actor.machine.DecodingPace;
-import org.raftactors.actor.machine.ReplicaBlueprint;
-import org.raftactors.actor.machine.ReplicaEnvironment;
-import org.raftactors.actor.machine.Tenancies;
-import org.raftactors.calls.StoredCalls;
-import org.raftactors.calls.attempts.Attempts;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.ReplicaLinks;
-import org.raftactors.post.Post;
+import org.raftactors.internal.actor.PartitionParent;
+import org.raftactors.internal.actor.machine.DecodingPace;
+import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.ReplicaEnvironment;
+import org.raftactors.internal.actor.machine.Tenancies;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**

@@ -2,7 +2,7 @@ package org.raftactors.testkit.actors;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import org.raftactors.calls.attempts.CallEnvironment;
+import org.raftactors.internal.commands.calls.attempts.CallEnvironment;
 
 /**
  * Lets one process attempt calls on its lane, until it ends. Simulated handlers never block, so a

@@ -1,6 +1,6 @@
 package org.raftactors.testkit.actors;
 
-import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.internal.actor.machine.ReplicaClock;
 
 /**
  * A node's clocks: the monotonic one runs a bit fast or slow, and the time of day may be anything

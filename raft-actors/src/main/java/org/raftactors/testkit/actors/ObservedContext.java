@@ -7,8 +7,8 @@ import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * The context of a replica, which tells when the storage offers to keep results.

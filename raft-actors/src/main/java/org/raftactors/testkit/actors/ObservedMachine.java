@@ -12,8 +12,8 @@ import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.actor.machine.applying.WriteBehind;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.monitoring.ReturnedNull;
 
 /**

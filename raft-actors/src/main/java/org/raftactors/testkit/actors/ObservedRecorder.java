@@ -9,9 +9,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * Shows recorded commands to the checks, since they bypass {@link ObservedMachine#apply}. It notes

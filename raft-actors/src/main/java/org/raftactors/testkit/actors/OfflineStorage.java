@@ -14,9 +14,9 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.testkit.SimulatedStorage;
 
 /**

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.testkit.Fault;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;

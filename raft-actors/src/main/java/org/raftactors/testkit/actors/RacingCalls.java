@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
 import org.raftactors.core.post.Letter;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
 
 /**
  * Attempts the calls of one play of {@link Races}. An attempt may reach its handler late, and its

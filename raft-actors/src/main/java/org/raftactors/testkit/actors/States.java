@@ -15,8 +15,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.Token;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.codec.Replaying;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
@@ -25,9 +23,11 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
-import org.raftactors.stream.LogFeed;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.commands.stream.LogFeed;
 
 /** Applies what the replicas have applied in other instances, and compares instances. */
 final class States<C, Q, R, M extends StateMachine<C, Q, R>> {

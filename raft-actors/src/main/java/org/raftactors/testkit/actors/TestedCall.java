@@ -9,14 +9,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.CallOutcome;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.post.Letter;
-import org.raftactors.process.Stages;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.support.process.Stages;
 
 /**
  * One attempt at a call, on the test's thread. A node would only retry what can never succeed, so

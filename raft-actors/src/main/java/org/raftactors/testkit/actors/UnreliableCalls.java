@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.raftactors.Codec;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.StoredCall;
-import org.raftactors.calls.StoredCalls;
-import org.raftactors.calls.attempts.Attempts;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
 
 /**
  * Stands between the replicas of a {@link Run} and the application's handlers, as a network stands

@@ -12,7 +12,7 @@ import org.raftactors.core.hosted.Outcome.Kind;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 
 @Tag("long")

@@ -15,7 +15,7 @@ import org.raftactors.planted.PlantedBug;
 @Tag("release")
 @Tag("planted")
 class PlantedStreamBugsTest {
-  private static final String PACKAGE = "org.raftactors.stream.";
+  private static final String PACKAGE = "org.raftactors.internal.commands.stream.";
 
   @Test
   void plantedBugs_areFoundByTheModel() throws ReflectiveOperationException {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
-import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
 
 /** Claims of replicas that restored a state. */
 class AppliedLogTest {

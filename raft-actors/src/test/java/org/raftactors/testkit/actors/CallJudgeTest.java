@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PlainCodecs;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.PendingCall;
 import org.raftactors.core.post.Letter;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.recording.Changes;
 
 class CallJudgeTest {
 

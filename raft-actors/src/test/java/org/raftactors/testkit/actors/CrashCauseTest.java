@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
-import org.raftactors.actor.StorageStalled;
+import org.raftactors.internal.actor.StorageStalled;
 
 class CrashCauseTest {
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
 
 class ObservedRecorderTest {
 

@@ -1,8 +1,8 @@
 package org.raftactors.metrics;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.cluster.archive.ArchiveWatch;
-import org.raftactors.cluster.explain.NodeFacts;
+import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
+import org.raftactors.cluster.internal.runtime.explain.NodeFacts;
 
 /** The state of the log archive, as a node sees it. All values are 0 without an archive. */
 final class ArchiveMeters {

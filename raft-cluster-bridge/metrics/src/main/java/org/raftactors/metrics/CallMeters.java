@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.calls.attempts.Attempts;
-import org.raftactors.calls.attempts.KindStatus;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.calls.attempts.KindStatus;
 
 /** The backlog and the attempts of each kind of call in a process. Thread-safe. */
 final class CallMeters {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.cluster.internal.client.ClientCounters;
 import org.raftactors.monitoring.Distribution;
 import org.raftactors.monitoring.Histogram;
 import org.raftactors.monitoring.Monitor;

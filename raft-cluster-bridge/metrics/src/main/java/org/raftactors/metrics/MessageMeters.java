@@ -1,9 +1,9 @@
 package org.raftactors.metrics;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.post.Forwarding;
-import org.raftactors.post.Posts;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.post.Forwarding;
+import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /** The messages between keys and the scheduled commands, in the partitions that a node leads. */
 final class MessageMeters {

@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ShellWord;
-import org.raftactors.pekko.Versions;
 
 @AnalyzeClasses(
     packages = "org.raftactors.journal",

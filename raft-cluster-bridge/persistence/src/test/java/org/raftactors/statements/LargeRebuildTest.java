@@ -20,10 +20,10 @@ import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.statements.Cells.Edit;
 import org.raftactors.statements.Cells.Kind;
 import org.raftactors.testkit.ports.FreePorts;
-import org.raftactors.util.Hashes;
 
 /**
  * A node and its runner share a heap of 256 MiB, and die in the middle of a rebuild. {@code

@@ -47,7 +47,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.cluster.group.Groups;
+import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.step.StepBound;

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;
 import org.raftactors.cluster.nodesim.store.StoreDevice;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** A real node with ordinary threads reaches its store only through the seam. */
 class NodeOnModelledStoreTest {

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.stream.Stream;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.internal.support.settings.SettingsReader;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The section {@code raft-actors.spring}, and the order of all sources of settings. */

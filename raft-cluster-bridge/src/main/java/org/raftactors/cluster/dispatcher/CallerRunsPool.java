@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.support.loop.Loops;
 
 /**
  * Runs the tasks of one actor that never blocks on the thread that submits them. A replica then

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.support.loop.Loops;
 
 /**
  * The executor of the node's dispatcher. It runs tasks on {@link Loops}, and protects the loops

@@ -12,10 +12,10 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.cluster.settings.NodePlugins;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.support.loop.Loops;
 
 /**
  * The executor of a dispatcher whose other actors go on while some hang in a call. Named in the

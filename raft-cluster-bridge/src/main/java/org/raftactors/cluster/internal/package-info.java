@@ -1,4 +1,6 @@
-/** Keeps a class name that the settings of release 0.1.0 use. Not part of the API. */
+/**
+ * Not part of the API. The layers are, from the bottom: support, map, client, runtime, operations.
+ */
 @InternalApi
 @NullMarked
 package org.raftactors.cluster.internal;

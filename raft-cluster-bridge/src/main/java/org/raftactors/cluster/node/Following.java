@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.settings.RosterNode;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.state.NodeCommand.Hello;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.state.Sightings;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand.Hello;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.runtime.state.Sightings;
+import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.slf4j.Logger;
 
 /**

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.cluster.archive.Pointer;
-import org.raftactors.cluster.bootstrap.NodeIdentity;
-import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.map.bootstrap.NodeIdentity;
+import org.raftactors.cluster.internal.operations.archive.Pointer;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.cluster.settings.ArchiveSettings;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
  * Looks for an earlier cluster in the log archive, before a node begins an empty cluster. No

@@ -3,8 +3,8 @@ package org.raftactors.cluster.node;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.settings.RosterNode;
 
 /**
  * Finds a node that listens where no other machine can reach it, which nothing else would tell: on

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 /**

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.hosting.HandOver;
-import org.raftactors.cluster.state.Connections;
-import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.internal.runtime.hosting.HandOver;
+import org.raftactors.cluster.internal.runtime.state.Connections;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 

@@ -2,15 +2,15 @@ package org.raftactors.cluster.node;
 
 import java.util.function.Consumer;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.backup.Restoration;
-import org.raftactors.cluster.hosting.MergeWatch;
-import org.raftactors.cluster.hosting.PartitionSpawner;
-import org.raftactors.cluster.hosting.ReplicaEnding;
-import org.raftactors.cluster.hosting.SystemSpawner;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.state.MapChanges;
-import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.internal.operations.backup.Restoration;
+import org.raftactors.cluster.internal.runtime.hosting.MergeWatch;
+import org.raftactors.cluster.internal.runtime.hosting.PartitionSpawner;
+import org.raftactors.cluster.internal.runtime.hosting.ReplicaEnding;
+import org.raftactors.cluster.internal.runtime.hosting.SystemSpawner;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.internal.support.settings.SettingsReader;
 
 /**
  * The HTTP server for operators, which the optional artifact {@code raft-cluster-admin} implements.

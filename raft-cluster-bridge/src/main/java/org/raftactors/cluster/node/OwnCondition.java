@@ -2,14 +2,14 @@ package org.raftactors.cluster.node;
 
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.cluster.disk.DiskVerdict;
-import org.raftactors.cluster.disk.NodeCondition;
-import org.raftactors.cluster.disk.OwnDisk;
-import org.raftactors.cluster.explain.SteeringFacts;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.cluster.internal.runtime.explain.SteeringFacts;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.support.disk.DiskVerdict;
+import org.raftactors.cluster.internal.support.disk.NodeCondition;
+import org.raftactors.cluster.internal.support.disk.OwnDisk;
+import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.process.ProcessEnvironment;
 
 /** Keeps the condition of this node current, for the node itself and for its hellos and reports. */
 final class OwnCondition {

@@ -3,7 +3,7 @@ package org.raftactors.cluster.node;
 import com.typesafe.config.Config;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.cluster.settings.DiscoverySettings;
+import org.raftactors.cluster.internal.support.settings.DiscoverySettings;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

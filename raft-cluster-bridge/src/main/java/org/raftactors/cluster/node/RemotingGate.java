@@ -18,12 +18,12 @@ import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
 import org.raftactors.cluster.pekko.InboundFlow;
 import org.raftactors.cluster.pekko.QuickFailureDetector;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.memory.HeapUse;
-import org.raftactors.memory.MemoryPlan;
+import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapUse;
+import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.remoting.ConnectionWatch;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.raftactors.cluster.rollback.StoreNews;
-import org.raftactors.cluster.rollback.StoreStart;
+import org.raftactors.cluster.internal.map.rollback.StoreNews;
+import org.raftactors.cluster.internal.map.rollback.StoreStart;
 
 /**
  * Tells the runs of a node that a newer one has replaced: the newer one starts with the same store

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.PositionRange;
-import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.PositionRange;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
-import org.raftactors.recovery.UsableLog;
+import org.raftactors.internal.offline.recovery.UsableLog;
 
 /**
  * The keys of a surviving log, by its snapshot and its entries.

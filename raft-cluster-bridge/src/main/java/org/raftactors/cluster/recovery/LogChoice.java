@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
-import org.raftactors.cluster.system.RecoveredMap;
 
 /** Chooses the log that one partition goes on with, and says what may be lost. No I/O. */
 final class LogChoice {

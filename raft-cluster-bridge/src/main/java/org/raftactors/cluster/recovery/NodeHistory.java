@@ -3,8 +3,8 @@ package org.raftactors.cluster.recovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.bootstrap.RecordEvent;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.bootstrap.RecordEvent;
 
 /**
  * Summary of a node's record. A plan with which the node was never started has changed no log, so

@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

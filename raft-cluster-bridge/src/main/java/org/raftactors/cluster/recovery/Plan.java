@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 
 /**
  * Contents of a {@link RecoveryPlan}.

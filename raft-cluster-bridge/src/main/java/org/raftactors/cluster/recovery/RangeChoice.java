@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.Plan.Kind;
-import org.raftactors.cluster.system.Plan.Phase;
-import org.raftactors.cluster.system.PositionRange;
-import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.Plan.Kind;
+import org.raftactors.cluster.internal.map.system.Plan.Phase;
+import org.raftactors.cluster.internal.map.system.PositionRange;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
 
 /**
  * Gives each key to the chosen log that held it last. Logs and map end at moments of their own, so

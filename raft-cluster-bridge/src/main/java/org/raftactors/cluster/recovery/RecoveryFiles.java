@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.SystemMachine;
-import org.raftactors.util.Hashes;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.SystemMachine;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * Reports and plans as JSON, which operators carry from one machine to another.

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
+import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.recovery.LogChoice.Candidate;
-import org.raftactors.cluster.settings.ClusterKind;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.RecoveredMap;
-import org.raftactors.cluster.system.Whereabouts;
 
 /** Makes a plan from the reports of the survivors. No I/O, clock or randomness. */
 final class RecoveryPlanner {

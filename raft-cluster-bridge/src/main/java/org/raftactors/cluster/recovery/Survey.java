@@ -14,21 +14,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.inspect.NodeFiles;
-import org.raftactors.cluster.rollback.LostJournals;
-import org.raftactors.cluster.rollback.NodeNotes;
-import org.raftactors.cluster.rollback.StoredReplica;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.RecoveredMap;
-import org.raftactors.cluster.system.SystemMachine;
-import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.rollback.LostJournals;
+import org.raftactors.cluster.internal.map.rollback.NodeNotes;
+import org.raftactors.cluster.internal.map.rollback.StoredReplica;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.SystemMachine;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
+import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.recovery.UsableLog;
+import org.raftactors.internal.offline.recovery.UsableLog;
 
 /**
  * Reads all logs of a stopped node, and its map. Changes nothing. What it has found stays known

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.cluster.inspect.NodeFiles;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.util.PosixFiles;
+import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.internal.support.util.PosixFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,9 +14,9 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.settings.NodePlugins;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.loop.Loops;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.internal.support.loop.Loops;
 
 /** An actor of the application runs on the node's dispatcher, and starts futures there. */
 class FuturesOnLoopsTest {

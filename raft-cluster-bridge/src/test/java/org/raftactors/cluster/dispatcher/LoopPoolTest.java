@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.loop.Loops;
+import org.raftactors.internal.support.loop.Loops;
 
 /** Tasks that hang or are slow do not keep a loop from its other work. */
 class LoopPoolTest {

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.placement.Planner;
-import org.raftactors.cluster.settings.Roster;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.RecoveredMap;
-import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.format.Feature;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.placement.Planner;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.settings.Roster;
+import org.raftactors.internal.support.format.Feature;
 
 /** The way of a node into the cluster's map. */
 class AdmissionsTest {

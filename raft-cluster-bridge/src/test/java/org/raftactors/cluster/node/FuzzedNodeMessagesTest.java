@@ -24,22 +24,22 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.backup.LendingMessage;
-import org.raftactors.cluster.bootstrap.Greeting;
-import org.raftactors.cluster.bootstrap.NodeMessage;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.bootstrap.RecordEvent;
-import org.raftactors.cluster.bootstrap.RestoredAt;
-import org.raftactors.cluster.formation.ClusterView;
-import org.raftactors.cluster.rollback.KnownMark;
-import org.raftactors.cluster.rollback.NodeNotes;
-import org.raftactors.cluster.rollback.StoreMark;
-import org.raftactors.cluster.rollback.StoreNews;
-import org.raftactors.cluster.rollback.StoreStart;
-import org.raftactors.cluster.settings.Roster;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.bootstrap.NodeMessage;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.bootstrap.RecordEvent;
+import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
+import org.raftactors.cluster.internal.map.rollback.KnownMark;
+import org.raftactors.cluster.internal.map.rollback.NodeNotes;
+import org.raftactors.cluster.internal.map.rollback.StoreMark;
+import org.raftactors.cluster.internal.map.rollback.StoreNews;
+import org.raftactors.cluster.internal.map.rollback.StoreStart;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
+import org.raftactors.cluster.internal.operations.backup.LendingMessage;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
+import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 
@@ -189,7 +189,8 @@ class FuzzedNodeMessagesTest {
   void notes_areRead_withTheNameOfTheirClass() throws Exception {
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     byte[] bytes = serializer.toBinary(NodeNotes.NONE);
-    assertThat(serializer.fromBinary(bytes, "org.raftactors.cluster.rollback.NodeNotes"))
+    assertThat(
+            serializer.fromBinary(bytes, "org.raftactors.cluster.internal.map.rollback.NodeNotes"))
         .isEqualTo(NodeNotes.NONE);
   }
 

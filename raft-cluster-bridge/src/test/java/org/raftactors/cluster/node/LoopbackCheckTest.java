@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 class LoopbackCheckTest {
 

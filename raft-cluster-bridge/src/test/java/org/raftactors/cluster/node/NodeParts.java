@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.placement.Planner;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.cluster.system.Whereabouts;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.cluster.internal.map.placement.Planner;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** The parts of one run of a node that need no actor, opened to the simulation of a cluster. */
 public final class NodeParts {

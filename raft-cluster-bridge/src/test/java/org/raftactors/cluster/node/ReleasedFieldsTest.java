@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.explain.FactsFormat;
-import org.raftactors.cluster.explain.NodeFacts;
+import org.raftactors.cluster.internal.runtime.explain.FactsFormat;
+import org.raftactors.cluster.internal.runtime.explain.NodeFacts;
 
 /**
  * All messages that travel as CBOR, and the facts of a node, stay readable in both directions. A

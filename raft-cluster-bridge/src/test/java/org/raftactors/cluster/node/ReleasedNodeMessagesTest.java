@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.bootstrap.Greeting;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.bootstrap.RecordEvent;
-import org.raftactors.cluster.bootstrap.RestoredAt;
-import org.raftactors.cluster.formation.ClusterView;
-import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.bootstrap.RecordEvent;
+import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
 
 /**
  * Messages and notes of nodes of released versions are read as what they was. Each line of a file

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 
 class RemotingLimitsTest {
 

@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.cluster.internal.support.storage.StorageSettings;
 
 /** Settings of the store, as a node takes them. */
 class StoreSettingsTest {

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.PartitionTable;
-import org.raftactors.cluster.system.PositionRange;
-import org.raftactors.cluster.system.RecoveredMap;
-import org.raftactors.cluster.system.ReshapedMaps;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.PartitionTable;
+import org.raftactors.cluster.internal.map.system.PositionRange;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.ReshapedMaps;
 import org.raftactors.core.log.LogPosition;
 
 class RangeChoiceTest {

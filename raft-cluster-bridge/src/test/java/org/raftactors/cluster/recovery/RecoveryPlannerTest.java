@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.cluster.internal.map.placement.Planner;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.PlainMaps;
+import org.raftactors.cluster.internal.map.system.RecoveredMap;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.PlainMaps;
-import org.raftactors.cluster.system.RecoveredMap;
-import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 class RecoveryPlannerTest {
 

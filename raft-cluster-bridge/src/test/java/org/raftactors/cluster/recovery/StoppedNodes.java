@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.inspect.NodeFiles;
+import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -30,9 +30,9 @@ import org.raftactors.core.reshape.AttachmentFormat;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.offline.recovery.EntrySpool;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.recovery.EntrySpool;
 
 /** Things that happen to the directory of a stopped node. */
 public final class StoppedNodes {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.PendingCall;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.monitoring.LogText;
 
 /**

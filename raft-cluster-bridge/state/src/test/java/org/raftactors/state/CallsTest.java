@@ -10,11 +10,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.CallOutcome;
-import org.raftactors.calls.PendingCall;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.Letter;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.monitoring.LogText;
 
 class CallsTest {

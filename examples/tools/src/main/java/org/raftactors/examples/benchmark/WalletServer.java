@@ -13,10 +13,10 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.raftactors.calls.attempts.Attempts;
-import org.raftactors.calls.attempts.KindStatus;
 import org.raftactors.examples.embedding.WalletNode;
-import org.raftactors.post.Posts;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.calls.attempts.KindStatus;
+import org.raftactors.internal.commands.post.Posts;
 
 /** One node of the wallet without HTTP, which also makes its share of the load. */
 final class WalletServer {

@@ -50,7 +50,9 @@ class NodeLogsTest {
   void crash_isNoAlarm_whenTheDiskStalled() {
     assertThat(
             NodeLogs.alarms(
-                "n1", List.of("started", CRASH, "org.raftactors.actor.StorageStalled: 12 s"), ALL))
+                "n1",
+                List.of("started", CRASH, "org.raftactors.internal.actor.StorageStalled: 12 s"),
+                ALL))
         .isEmpty();
   }
 

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.security.TextFile;
-import org.raftactors.util.Hashes;
 
 /** The tokens of a file. Errors never quote it, since any word of it may be a secret. Immutable. */
 final class Tokens {

@@ -13,7 +13,7 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupReader;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoredBackup;
-import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.internal.operations.archive.LogArchive;
 
 /**
  * One backup as a command line names it: a file, or an object such as {@code

@@ -13,7 +13,7 @@ import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.StandbyStatus;
-import org.raftactors.cluster.storage.RestoreMark;
+import org.raftactors.cluster.internal.support.storage.RestoreMark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

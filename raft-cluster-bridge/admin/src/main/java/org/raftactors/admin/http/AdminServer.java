@@ -32,8 +32,8 @@ import org.raftactors.admin.server.PortCheck;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.node.OperatorServer;
+import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.security.Security;
-import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

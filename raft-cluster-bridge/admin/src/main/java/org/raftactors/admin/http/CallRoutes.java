@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.raftactors.calls.CallPage;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.calls.CallControl;
-import org.raftactors.cluster.post.CallWalk;
+import org.raftactors.cluster.internal.operations.calls.CallControl;
+import org.raftactors.cluster.internal.runtime.post.CallWalk;
+import org.raftactors.internal.commands.calls.CallPage;
 
 /** Routes that list, pause and cancel calls. The list shows keys, so it needs admin, too. */
 record CallRoutes(CallControl calls) {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Locale;
-import org.raftactors.cluster.post.KeyHistory;
+import org.raftactors.cluster.internal.runtime.post.KeyHistory;
 import org.raftactors.core.post.Letter;
-import org.raftactors.history.HistoryPage;
-import org.raftactors.history.KeyEvent;
+import org.raftactors.internal.commands.history.HistoryPage;
+import org.raftactors.internal.commands.history.KeyEvent;
+import org.raftactors.internal.commands.post.KeyItems;
 import org.raftactors.monitoring.LogText;
-import org.raftactors.post.KeyItems;
 
 /**
  * A page of a key's history as JSON. Names and values have the fields of {@link RowsJson}. The

@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.StalledPairPage;
-import org.raftactors.cluster.post.KeyHistory;
-import org.raftactors.process.Stages;
+import org.raftactors.cluster.internal.runtime.post.KeyHistory;
+import org.raftactors.internal.support.process.Stages;
 
 /** Routes about the rows and messages of keys. They show the application's data, so need admin. */
 record MessageRoutes(RaftCluster cluster) {

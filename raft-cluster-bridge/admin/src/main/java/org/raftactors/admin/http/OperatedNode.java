@@ -15,7 +15,7 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
-import org.raftactors.cluster.explain.Overview;
+import org.raftactors.cluster.internal.runtime.explain.Overview;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.explain.CallFacts;
-import org.raftactors.cluster.explain.Overview;
-import org.raftactors.cluster.explain.ServiceFacts;
-import org.raftactors.cluster.explain.ServiceFacts.Period;
+import org.raftactors.cluster.internal.runtime.explain.CallFacts;
+import org.raftactors.cluster.internal.runtime.explain.Overview;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts.Period;
 
 /** Adds readiness, versions, sizes, load and calls to the JSON of an explanation. */
 final class OverviewJson {

@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.raftactors.cluster.archive.PointRequest;
+import org.raftactors.cluster.internal.operations.archive.PointRequest;
 
 /** The route that demands a restore point. It streams its status until the point is stored. */
 record PointRoutes(ActorSystem<?> system) {

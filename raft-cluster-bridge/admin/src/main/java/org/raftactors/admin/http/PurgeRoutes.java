@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.purge.NodePurge;
+import org.raftactors.cluster.internal.operations.purge.NodePurge;
 
 /**
  * The routes for purging a node. A purge streams the status once a second, until the purge has

@@ -34,7 +34,7 @@ import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.core.Role;
-import org.raftactors.process.Stages;
+import org.raftactors.internal.support.process.Stages;
 
 /** Routes for rolling restarts and load balancers: majorities, and the leader of one partition. */
 final class ReadinessRoutes {

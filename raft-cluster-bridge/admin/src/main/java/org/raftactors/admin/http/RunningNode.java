@@ -24,8 +24,8 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StorageStatus;
-import org.raftactors.cluster.archive.ArchiveWatch;
-import org.raftactors.cluster.explain.Overview;
+import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
+import org.raftactors.cluster.internal.runtime.explain.Overview;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 

@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
-import org.raftactors.cluster.settings.NodeSettings;
-import org.raftactors.cluster.storage.EmptyStart;
-import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.cluster.storage.RestoreMark;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.cluster.internal.support.storage.EmptyStart;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.cluster.internal.support.storage.RestoreMark;
 
 /** A script goes on after its restore has failed, and starts the node with bootstrap = on. */
 class FailedRestoreTest {

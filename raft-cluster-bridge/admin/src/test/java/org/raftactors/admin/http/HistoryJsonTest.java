@@ -7,14 +7,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.post.KeyHistory;
+import org.raftactors.cluster.internal.runtime.post.KeyHistory;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.history.HistoryPage;
-import org.raftactors.history.KeyEvent;
-import org.raftactors.history.KeyEvent.Outcome;
-import org.raftactors.history.KeyEvent.Source;
-import org.raftactors.post.KeyItems;
+import org.raftactors.internal.commands.history.HistoryPage;
+import org.raftactors.internal.commands.history.KeyEvent;
+import org.raftactors.internal.commands.history.KeyEvent.Outcome;
+import org.raftactors.internal.commands.history.KeyEvent.Source;
+import org.raftactors.internal.commands.post.KeyItems;
 
 /** The words that operators read in a key's history. */
 class HistoryJsonTest {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.explain.Overview;
-import org.raftactors.cluster.explain.ServiceFacts;
-import org.raftactors.cluster.explain.ServiceFacts.Period;
+import org.raftactors.cluster.internal.runtime.explain.Overview;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts.Period;
 import org.raftactors.monitoring.Histogram.Bucket;
 
 class OverviewJsonTest {

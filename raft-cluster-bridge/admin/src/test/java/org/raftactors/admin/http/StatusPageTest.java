@@ -46,22 +46,22 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.explain.CallFacts;
-import org.raftactors.cluster.explain.ServiceFacts;
-import org.raftactors.cluster.explain.ServiceFacts.Period;
-import org.raftactors.cluster.post.KeyHistory;
+import org.raftactors.cluster.internal.runtime.explain.CallFacts;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts;
+import org.raftactors.cluster.internal.runtime.explain.ServiceFacts.Period;
+import org.raftactors.cluster.internal.runtime.post.KeyHistory;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.fixtures.Await;
-import org.raftactors.history.HistoryPage;
-import org.raftactors.history.HistoryPage.End;
-import org.raftactors.history.KeyEvent;
-import org.raftactors.history.KeyEvent.Ending;
-import org.raftactors.history.KeyEvent.Outcome;
-import org.raftactors.history.KeyEvent.Source;
+import org.raftactors.internal.commands.history.HistoryPage;
+import org.raftactors.internal.commands.history.HistoryPage.End;
+import org.raftactors.internal.commands.history.KeyEvent;
+import org.raftactors.internal.commands.history.KeyEvent.Ending;
+import org.raftactors.internal.commands.history.KeyEvent.Outcome;
+import org.raftactors.internal.commands.history.KeyEvent.Source;
+import org.raftactors.internal.commands.post.KeyItems;
 import org.raftactors.monitoring.Histogram.Bucket;
 import org.raftactors.monitoring.ShellWord;
-import org.raftactors.post.KeyItems;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.util.ByteString;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.journal.connection.Bodies;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;

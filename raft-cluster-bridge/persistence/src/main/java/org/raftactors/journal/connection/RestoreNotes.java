@@ -14,7 +14,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.RaftClient;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.journal.pekko.SingletonProxies;
-import org.raftactors.pekko.Versions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

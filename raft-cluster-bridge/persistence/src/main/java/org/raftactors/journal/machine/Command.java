@@ -7,7 +7,7 @@ import org.raftactors.Codec;
 import org.raftactors.cluster.BackgroundRequest;
 import org.raftactors.cluster.IdempotentCommand;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * A command of the journal. Every command is safe to retry, and a late copy changes nothing that

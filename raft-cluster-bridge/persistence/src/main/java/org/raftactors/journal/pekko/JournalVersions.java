@@ -2,7 +2,7 @@ package org.raftactors.journal.pekko;
 
 import java.util.Optional;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.raftactors.pekko.Versions;
+import org.raftactors.internal.support.pekko.Versions;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.StateMachine;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftApplication;
-import org.raftactors.cluster.archive.ArchiveWatch;
+import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.internal.support.settings.SettingNames;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
-import org.raftactors.settings.SettingNames;
 
 /** The settings of the journal and the lease as people type them. */
 class SettingMistakesTest {

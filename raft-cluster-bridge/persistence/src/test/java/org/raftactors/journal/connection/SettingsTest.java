@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.journal.RaftPersistence;
 
 class SettingsTest {

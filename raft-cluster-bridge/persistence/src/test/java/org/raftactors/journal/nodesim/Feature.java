@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
 import org.raftactors.cluster.nodesim.archive.StoreFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.losses.Aftermath;
@@ -20,7 +21,6 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
-import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.testkit.actors.Randoms;
 
 /**

@@ -18,13 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.internal.operations.purge.NodePurge;
 import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.monitoring.Monitor;
 
 /** The log archive together with other features, and with a narrow link. */

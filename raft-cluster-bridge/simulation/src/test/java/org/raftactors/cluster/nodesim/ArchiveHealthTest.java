@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.cluster.archive.Pointer;
+import org.raftactors.cluster.internal.operations.archive.Pointer;
 
 /** A store that takes all uploads, and fails in another way. */
 class ArchiveHealthTest {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftProjection;
-import org.raftactors.cluster.archive.MemoryStore;
+import org.raftactors.cluster.internal.operations.archive.MemoryStore;
 
 /** A node starts with overdue work and with the settings of production, as after a restore. */
 class BackgroundWorkTest implements OffsetStore<String> {

@@ -14,6 +14,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -22,7 +23,6 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.cluster.state.NodeState;
 
 /** A node has lost its replica of the system partition, and so runs by another node's map. */
 @Tag("long")

@@ -20,7 +20,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.store.LastBatch;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.storage.Database;
 
 /** Counts what the start of a recording node reads, with the default intervals. */

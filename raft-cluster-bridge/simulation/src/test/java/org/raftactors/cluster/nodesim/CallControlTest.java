@@ -15,15 +15,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.calls.attempts.Attempts;
-import org.raftactors.calls.attempts.KindStatus;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
-import org.raftactors.cluster.calls.CallControl;
+import org.raftactors.cluster.internal.operations.calls.CallControl;
+import org.raftactors.cluster.internal.runtime.post.CallWalk;
+import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.post.CallWalk;
-import org.raftactors.cluster.post.CallWalk.Page;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.calls.attempts.KindStatus;
 
 /** An operator lists, pauses and cancels calls. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.

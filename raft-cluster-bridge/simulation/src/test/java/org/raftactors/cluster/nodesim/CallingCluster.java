@@ -16,7 +16,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
-import org.raftactors.cluster.calls.CallControl;
+import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;

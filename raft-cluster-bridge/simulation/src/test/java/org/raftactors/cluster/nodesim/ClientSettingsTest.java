@@ -11,7 +11,7 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.post.IdLifetime;
+import org.raftactors.internal.commands.post.IdLifetime;
 
 /** A client without a replica cannot weaken the nodes' promises unnoticed. */
 class ClientSettingsTest {

@@ -25,12 +25,12 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.internal.runtime.state.Presence.Sign;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.store.LastBatch;
-import org.raftactors.cluster.state.Presence.Sign;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 

@@ -16,14 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.Whereabouts;
 
 /** A change of the nodes or voters meets a node that is down, or whose disk takes no writes. */
 @Tag("long")

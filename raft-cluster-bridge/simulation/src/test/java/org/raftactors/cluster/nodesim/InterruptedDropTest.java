@@ -30,8 +30,8 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.post.Post;
-import org.raftactors.post.Posts;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.Posts;
 
 /** A drop has a step at each key of its pair, and a crash or another call can come between. */
 @Tag("long")

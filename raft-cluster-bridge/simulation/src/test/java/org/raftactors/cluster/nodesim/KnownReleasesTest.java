@@ -11,14 +11,14 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.Greeting;
-import org.raftactors.cluster.formation.ClusterView;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.runtime.state.NodeCommand;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.cluster.state.NodeCommand;
-import org.raftactors.cluster.system.NodeStanding;
 
 /** A node acts on what it knows of the other nodes' releases, also after its own restart. */
 class KnownReleasesTest {

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** Only the creation of an empty cluster, or an operator, brings a cluster to the newest level. */
 @Tag("long")

@@ -11,9 +11,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.balance.BalanceMessage.Poll;
-import org.raftactors.cluster.balance.BalanceMessage.Polled;
-import org.raftactors.cluster.client.routing.DirectAsk;
+import org.raftactors.cluster.internal.client.routing.DirectAsk;
+import org.raftactors.cluster.internal.operations.balance.BalanceMessage.Poll;
+import org.raftactors.cluster.internal.operations.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.nodesim.machine.Machine;
 
 /** A node of release 0.2.0 plans the balancing, and knows nothing of a preferred zone. */

@@ -17,6 +17,10 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -25,10 +29,6 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.monitoring.Monitor;
 
 /**

@@ -24,6 +24,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadLog;
+import org.raftactors.cluster.internal.operations.purge.NodePurge;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
@@ -31,7 +32,6 @@ import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.StoreContents;
-import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /**

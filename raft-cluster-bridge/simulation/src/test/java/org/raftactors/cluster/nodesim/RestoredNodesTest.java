@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -21,8 +22,7 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** The first map of a restored cluster has no addresses, and gives each node the same level. */
 @Tag("long")

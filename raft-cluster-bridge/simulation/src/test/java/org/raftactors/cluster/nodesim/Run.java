@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
@@ -62,8 +64,6 @@ import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Switch;
 import org.raftactors.cluster.nodesim.tour.Excursion;
 import org.raftactors.cluster.nodesim.tour.Tour;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
 
 /** One run of real nodes through a schedule: founding, storms and calms, and a final healing. */
 final class Run {

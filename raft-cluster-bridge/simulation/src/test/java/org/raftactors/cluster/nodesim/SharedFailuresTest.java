@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.backup.NodeBackup;
+import org.raftactors.cluster.internal.operations.backup.NodeBackup;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Application;

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.archive.ArchiveMessage;
+import org.raftactors.cluster.internal.operations.archive.ArchiveMessage;
 
 /** The log archive on nodes that take long to pause, as overloaded nodes do. */
 @Tag("long")

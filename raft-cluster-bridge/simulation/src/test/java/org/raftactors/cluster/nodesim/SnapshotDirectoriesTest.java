@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -30,10 +31,9 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 import org.raftactors.fixtures.files.Volume;
-import org.raftactors.util.PosixFiles;
+import org.raftactors.internal.support.util.PosixFiles;
 
 /** A single node keeps its snapshots on a second disk. */
 @Tag("long")

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
-import org.raftactors.cluster.system.MappedPartition;
 
 /** Partitions with their own majorities go on while the system partition stores nothing. */
 @Tag("long")

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.system.NodeStanding;
 
 /** Writes go on while nodes come and go. Only virtual time can bound their pauses. */
 @Tag("long")

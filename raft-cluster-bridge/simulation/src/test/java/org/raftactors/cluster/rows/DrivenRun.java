@@ -20,7 +20,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.rows.DrivenReplica.Request;
 import org.raftactors.core.post.Letter;
-import org.raftactors.post.Declined;
+import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.testkit.Operation;

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.rows.DrivenReplica.Request;
-import org.raftactors.post.Declined;
+import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;

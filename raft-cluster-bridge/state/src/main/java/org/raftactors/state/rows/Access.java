@@ -3,7 +3,7 @@ package org.raftactors.state.rows;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
-import org.raftactors.recording.RunningCommand;
+import org.raftactors.internal.commands.recording.RunningCommand;
 
 /**
  * One user's way to the database. It reports the first failure of the storage to the lease, and

@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.core.post.Letter;
-import org.raftactors.post.Post;
+import org.raftactors.internal.commands.post.Post;
 
 /**
  * Sums up the waiting letters of a partition. The weights follow from the rows alone, so they are

@@ -3,7 +3,7 @@ package org.raftactors.state.rows;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.storage.CachedDatabase;
 import org.raftactors.state.storage.Database;
 

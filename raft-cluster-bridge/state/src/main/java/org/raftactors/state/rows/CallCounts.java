@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.calls.CallValue;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.commands.calls.CallValue;
 
 /**
  * Counts the calls of each kind in short steps, and keeps the counts right while the rows change. A

@@ -6,8 +6,8 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.calls.CallValue;
-import org.raftactors.calls.PendingCall;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.state.storage.Reader;
 
 /**

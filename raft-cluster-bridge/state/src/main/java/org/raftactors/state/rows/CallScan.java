@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.raftactors.calls.CallPage;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.commands.calls.CallPage;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
 
 /** Fills one {@link CallPage}. It bounds the calls that it looks at, whether they match or not. */
 final class CallScan {

@@ -9,9 +9,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.calls.CallKind;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 
 /**

@@ -12,9 +12,10 @@ import org.raftactors.core.post.Letter.Stage;
 import org.raftactors.core.post.Packet;
 
 /**
- * The rules by which a partition applies the steps of a {@link org.raftactors.post.PairSweep}. A
- * step may arrive late or twice, so it does nothing unless its mark is as the sweep has seen it.
- * Replicas must decide alike, so these rules can never change.
+ * The rules by which a partition applies the steps of a {@link
+ * org.raftactors.internal.commands.post.PairSweep}. A step may arrive late or twice, so it does
+ * nothing unless its mark is as the sweep has seen it. Replicas must decide alike, so these rules
+ * can never change.
  *
  * @param floor gives the partition's floor
  * @param setFloor replaces the floor in the open batch, which stores it together with the rows
@@ -60,7 +61,7 @@ record Forgetting(Supplier<Floor> floor, Consumer<Floor> setFloor) {
     return section == SENT || named.isLive() ? named.inStage(Stage.LIVE, 0) : named;
   }
 
-  /** Implements {@link org.raftactors.post.Post#hasMarksOf}. */
+  /** Implements {@link org.raftactors.internal.commands.post.Post#hasMarksOf}. */
   static boolean hasMarksOf(LetterRows rows, Packet step) {
     Section section = step.kind() == Packet.Kind.FORGET ? SENT : RECEIVED;
     return marksIn(step).stream().allMatch(each -> rows.has(section, expectedRow(section, each)));

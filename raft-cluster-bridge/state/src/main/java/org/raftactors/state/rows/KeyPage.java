@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.raftactors.calls.CallValue;
-import org.raftactors.calls.PendingCall;
 import org.raftactors.core.post.Letter;
-import org.raftactors.post.KeyItems;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.post.KeyItems;
 import org.raftactors.state.storage.Reader;
 
 /**

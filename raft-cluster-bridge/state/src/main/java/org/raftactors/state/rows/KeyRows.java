@@ -11,7 +11,7 @@ import org.raftactors.Codec;
 import org.raftactors.PlainCodecs;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;

@@ -4,8 +4,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.core.post.Letter;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
 
 /**
  * Spares a replica the reads of marks that the leader has already made for a record. These reads

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.RejectCause;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.CallValue;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.monitoring.LogText;
-import org.raftactors.post.Declined;
-import org.raftactors.recording.Changes;
 
 /**
  * Checks the calls that one command makes on a draft, and notes them in its record. Only the leader

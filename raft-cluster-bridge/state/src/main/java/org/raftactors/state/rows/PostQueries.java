@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
-import org.raftactors.calls.CallPage;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.post.Post.Page;
-import org.raftactors.post.Post.Stall;
-import org.raftactors.post.RowPage;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.calls.CallPage;
+import org.raftactors.internal.commands.post.Post.Page;
+import org.raftactors.internal.commands.post.Post.Stall;
+import org.raftactors.internal.commands.post.RowPage;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /** Answers what relays and operators ask a {@link RowsPost}. Each answer has a bounded size. */
 final class PostQueries {

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.post.CheckpointStore;
+import org.raftactors.internal.commands.post.CheckpointStore;
 import org.raftactors.state.storage.Reader;
 
 /**

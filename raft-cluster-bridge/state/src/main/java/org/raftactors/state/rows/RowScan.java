@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.post.RowPage;
+import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.state.storage.Reader;
 
 /** Fills one {@link RowPage}. It bounds the rows that it looks at, whether they match or not. */

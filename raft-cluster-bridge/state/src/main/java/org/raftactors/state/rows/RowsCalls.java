@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.CallValue;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCall;
-import org.raftactors.calls.StoredCalls;
 import org.raftactors.core.post.Letter;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /**
  * Stores and ends the calls of a partition as committed entries demand, and reads them for the

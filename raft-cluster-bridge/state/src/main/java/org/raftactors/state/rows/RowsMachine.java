@@ -15,11 +15,11 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
-import org.raftactors.actor.machine.FinalResults;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.actor.machine.applying.WriteBehind;
-import org.raftactors.calls.CallKind;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.actor.machine.FinalResults;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.WriteBehind;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 

@@ -22,17 +22,17 @@ import org.raftactors.KeyRange;
 import org.raftactors.PlainCodecs;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.calls.CallOutcome;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Trace;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.post.Declined;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
 
 /**
  * The rules by which a partition sends, receives and settles letters. Everything durable is in

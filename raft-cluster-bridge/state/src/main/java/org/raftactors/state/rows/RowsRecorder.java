@@ -6,15 +6,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.calls.CallValue;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.core.post.Letter;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
-import org.raftactors.recording.RunningCommand;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.commands.calls.CallValue;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.commands.recording.RunningCommand;
+import org.raftactors.internal.commands.recording.Suspension;
 import org.raftactors.state.DiskMachine;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.post.StoredCommands;
+import org.raftactors.internal.commands.post.StoredCommands;
 import org.raftactors.state.storage.Reader;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.post.Letter;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /**
  * Stores each {@link Suspension} as a row of its key, so that it follows the key through splits,

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.post.Wtf8;
+import org.raftactors.internal.commands.post.Wtf8;
 
 /**
  * Encodes keys and row names in UTF-8, without losing half of a surrogate pair. Java encodes such a

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Post;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.storage.Reader;
 
 /**

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.raftactors.calls.StoredCalls;
 import org.raftactors.core.post.Letter;
+import org.raftactors.internal.commands.calls.StoredCalls;
 
 /**
  * Counts the stored outcomes of each kind whose letters still wait, and those that keys have

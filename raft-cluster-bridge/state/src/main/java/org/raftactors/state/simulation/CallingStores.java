@@ -5,8 +5,8 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.calls.CallKind;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.testkit.actors.CallSource;
 

@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 
 /**
  * Puts a {@link RowCache} in front of {@link #get}. Every change reaches the database first, and

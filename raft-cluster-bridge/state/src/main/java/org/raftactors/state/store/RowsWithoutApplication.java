@@ -2,7 +2,7 @@ package org.raftactors.state.store;
 
 import java.nio.file.Path;
 import org.raftactors.ApplyContext;
-import org.raftactors.post.OfflineRows;
+import org.raftactors.internal.commands.post.OfflineRows;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StorageFailure;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.state.rows.CachedRows;
 import org.raftactors.state.rows.Catalog;

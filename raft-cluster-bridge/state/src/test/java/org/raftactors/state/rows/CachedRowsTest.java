@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.StorageFailure;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.MemoryDisk;
 

@@ -14,16 +14,16 @@ import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.calls.CallKind;
-import org.raftactors.calls.CallOutcome;
-import org.raftactors.calls.PendingCall;
-import org.raftactors.calls.StoredCalls;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.calls.CallOutcome;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.DiskState;
 
 /**

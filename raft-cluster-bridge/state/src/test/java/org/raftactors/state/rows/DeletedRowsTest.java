@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.post.Post;
+import org.raftactors.internal.commands.post.Post;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;

@@ -16,9 +16,9 @@ import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * A follower that relies on its leader's reads must end like a replica that reads everything and

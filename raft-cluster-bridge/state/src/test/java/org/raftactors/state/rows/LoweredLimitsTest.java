@@ -12,9 +12,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /** What a leader with tight limits does with new values and keys, and with stored ones. */
 class LoweredLimitsTest {

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codecs;
 import org.raftactors.RejectCause;
-import org.raftactors.calls.PendingCall;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.post.Declined;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.state.Rows;
 
 /** What {@code Rows.call} accepts. */

@@ -22,13 +22,13 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.format.Feature;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Carrier;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Post;
-import org.raftactors.post.Posts;
-import org.raftactors.post.Relay;
+import org.raftactors.internal.commands.post.Carrier;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.memory.HeapShare;
 
 /**
  * Runs a real relay over real rows with failures, refusals, slow deliveries, a small budget and

@@ -18,7 +18,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
-import org.raftactors.post.CheckpointStore;
+import org.raftactors.internal.commands.post.CheckpointStore;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.MemoryDisk;
 import org.raftactors.state.storage.RocksSettings;

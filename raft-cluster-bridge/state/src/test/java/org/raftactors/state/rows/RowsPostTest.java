@@ -19,11 +19,11 @@ import org.raftactors.RejectCause;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.post.Declined;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Suspension;
-import org.raftactors.recording.Suspension.Stage;
+import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.commands.recording.Suspension.Stage;
 
 /** The rules of the messages between keys, with the test in the place of the relay. */
 class RowsPostTest {

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotView;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 

@@ -20,10 +20,10 @@ import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 

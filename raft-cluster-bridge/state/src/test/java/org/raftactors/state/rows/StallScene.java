@@ -24,13 +24,13 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.format.Feature;
-import org.raftactors.post.Carrier;
-import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Post;
-import org.raftactors.post.Posts;
-import org.raftactors.post.Relay;
-import org.raftactors.recording.Changes;
+import org.raftactors.internal.commands.post.Carrier;
+import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.DiskState;
 
 /**

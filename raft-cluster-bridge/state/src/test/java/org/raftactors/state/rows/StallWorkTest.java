@@ -24,9 +24,9 @@ import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Post;
-import org.raftactors.post.Posts;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.support.memory.HeapShare;
 
 /** Counts the rows, entries and virtual time that many stalled pairs cost, mostly at two sizes. */
 @Tag("long")

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 
 /**
  * Gives the map of the simulations and RocksDB the same random operations, and compares all that

@@ -18,7 +18,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.memory.HeapShare;
+import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.monitoring.StateStoreSample.Condition;
 import org.raftactors.state.Echo;
 import org.raftactors.state.rows.DiskMachineFactory;

@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.archive.ArchiveWatch;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
@@ -22,8 +23,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** The log archive of a run, and what its judges demand in the calms and at the end. */
 public final class Archives {

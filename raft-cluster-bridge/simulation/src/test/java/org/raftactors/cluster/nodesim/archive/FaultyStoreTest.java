@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.internal.operations.archive.LogArchive;
 import org.raftactors.cluster.nodesim.archive.FaultyStore.Trouble;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;

@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.raftactors.cluster.archive.ArchiveMessage;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.operations.archive.ArchiveMessage;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
 
 /** Watches the messages of the archivers, for the faults that aim at a pause and for the judges. */
 final class Pauses {

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
-import org.raftactors.archive.Page;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.core.log.LogEntry;
@@ -25,6 +24,7 @@ import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.commands.archive.Page;
 
 /**
  * The complete table of a segment. It is read by the layout in the comment of {@code Segment},

@@ -5,8 +5,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.core.post.Trace;
-import org.raftactors.tracing.Tracer;
-import org.raftactors.tracing.Tracing;
+import org.raftactors.internal.support.tracing.Tracer;
+import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Samples every second request of a process, so that all judges see traced requests, messages and

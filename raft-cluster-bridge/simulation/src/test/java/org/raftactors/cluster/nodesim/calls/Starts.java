@@ -1,10 +1,10 @@
 package org.raftactors.cluster.nodesim.calls;
 
 import java.util.List;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.cluster.system.NodeStanding;
 
 /**
  * Judges the starts of one kind's attempts in all processes of one cluster. None comes between the

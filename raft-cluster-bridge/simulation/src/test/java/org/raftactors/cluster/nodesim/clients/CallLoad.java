@@ -20,7 +20,7 @@ import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.CallHistory.Call;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * Lets the accounts of one cluster make and cancel calls, and resumes the calls as its operator. It

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.calls.CallControl;
+import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;

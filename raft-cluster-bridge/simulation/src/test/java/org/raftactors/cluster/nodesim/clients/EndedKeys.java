@@ -6,7 +6,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.money.Order;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * Judges that the short-lived accounts leave no marks of their pairs once they are closed. From

@@ -16,7 +16,7 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.money.Order;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * Judges that a bad command harms only its own key. The command gets some time to hold up its

@@ -25,7 +25,7 @@ import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 import org.raftactors.cluster.nodesim.state.Switch;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
 public final class Payments {

@@ -6,13 +6,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.Plan;
 
 /**
  * Judges that a healed cluster splits a busy partition and merges quiet neighbours by itself, if

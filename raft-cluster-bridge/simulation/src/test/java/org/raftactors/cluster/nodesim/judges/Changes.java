@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
 
 /**
  * Compares the answers to the operator with the maps that the system partition has gone through. A

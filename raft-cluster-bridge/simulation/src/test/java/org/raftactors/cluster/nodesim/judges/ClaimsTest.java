@@ -15,7 +15,9 @@ class ClaimsTest {
   @Test
   void everyCode_hasARuleOfTruth() throws ClassNotFoundException {
     List<String> codes =
-        Stream.of(Class.forName("org.raftactors.cluster.explain.Code").getEnumConstants())
+        Stream.of(
+                Class.forName("org.raftactors.cluster.internal.runtime.explain.Code")
+                    .getEnumConstants())
             .map(code -> code.toString().toLowerCase(Locale.ROOT).replace('_', '-'))
             .toList();
 

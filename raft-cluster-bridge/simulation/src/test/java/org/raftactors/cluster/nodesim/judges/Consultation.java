@@ -13,6 +13,11 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.Move;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Advice;
@@ -20,11 +25,6 @@ import org.raftactors.cluster.nodesim.operator.Advice.Kind;
 import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.Move;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.ReplicaRole;
 
 /**
  * Lets the operator do what {@code explain} advises about a change that has not ended, and nothing

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.monitoring.Monitor;
 
 /**

@@ -13,7 +13,7 @@ import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /**
  * Judges that a ticket which nobody decides expires without the help of a client. A ticket expires

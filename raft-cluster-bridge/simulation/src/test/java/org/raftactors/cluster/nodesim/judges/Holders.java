@@ -3,11 +3,11 @@ package org.raftactors.cluster.nodesim.judges;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
 
 /**
  * The nodes that hold voters of other partitions than the system partition.

@@ -5,12 +5,12 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.internal.client.StatusQuestion;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.state.NodeState;
 import org.raftactors.core.Role;
 
 /**

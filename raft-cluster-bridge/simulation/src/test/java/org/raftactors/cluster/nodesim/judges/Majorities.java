@@ -15,15 +15,15 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.Configuration;
 
 /**

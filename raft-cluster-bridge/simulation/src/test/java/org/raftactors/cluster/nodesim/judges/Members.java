@@ -8,6 +8,10 @@ import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.judges.Consultation.Demand;
 import org.raftactors.cluster.nodesim.judges.Consultation.Goal;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
@@ -17,10 +21,6 @@ import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
 
 /**
  * Judges that joins and leaves end in a calm.

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Plan;
-import org.raftactors.cluster.system.ReplicaRole;
 
 /**
  * The {@link Claims} about plans and members, which must fit the map of the node that was asked.

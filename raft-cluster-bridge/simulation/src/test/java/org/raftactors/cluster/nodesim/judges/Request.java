@@ -9,14 +9,14 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.Move;
-import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.Plan;
-import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.Move;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 
 /**
  * What a call of the operator means for the cluster map.

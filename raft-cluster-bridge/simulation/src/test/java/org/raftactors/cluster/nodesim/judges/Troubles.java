@@ -3,12 +3,12 @@ package org.raftactors.cluster.nodesim.judges;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
 
 /**
  * Tells where the schedule has left no cause for a complaint. A machine counts as troubled in every

@@ -140,7 +140,9 @@ public final class Application {
   private static boolean isInAReplica() {
     return StackWalker.getInstance()
         .walk(
-            frames -> frames.anyMatch(it -> it.getClassName().startsWith("org.raftactors.actor.")));
+            frames ->
+                frames.anyMatch(
+                    it -> it.getClassName().startsWith("org.raftactors.internal.actor.")));
   }
 
   /** Takes the defect away, and lets the hanging calls return. */

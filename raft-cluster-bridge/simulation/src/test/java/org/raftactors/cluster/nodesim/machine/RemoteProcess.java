@@ -15,7 +15,7 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.nodesim.calls.SimulatedTracer;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
-import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.store.LastBatch;

@@ -30,8 +30,8 @@ import org.raftactors.cluster.nodesim.process.Remoting;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.codec.PeerMessage;
-import org.raftactors.process.RemotingSockets;
-import org.raftactors.stream.FollowLog;
+import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.support.process.RemotingSockets;
 
 /**
  * The model of Artery in one process. It sends the bytes that the real serializers produce, and has

@@ -23,9 +23,9 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.formation.ClusterView.Standing;
-import org.raftactors.cluster.formation.Membership;
-import org.raftactors.cluster.formation.PekkoCluster;
+import org.raftactors.cluster.internal.support.formation.ClusterView.Standing;
+import org.raftactors.cluster.internal.support.formation.Membership;
+import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 
 /**
  * The behaviour of Pekko Cluster on which a node relies. The same cases run against the model and

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.raftactors.cluster.Ports;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.formation.Membership;
+import org.raftactors.cluster.internal.support.formation.Membership;
 
 /** Holds Pekko Cluster to the contract, with the settings of a node but shorter intervals. */
 @Tag("release")

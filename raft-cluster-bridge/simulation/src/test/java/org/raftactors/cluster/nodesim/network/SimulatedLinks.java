@@ -19,8 +19,8 @@ import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.link.ReplicaLinks;
-import org.raftactors.util.BackOff;
+import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.util.BackOff;
 
 /**
  * The model of the replication links of one process. A link opens shortly after its first use, and

@@ -25,7 +25,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.util.Version;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.formation.Membership;
+import org.raftactors.cluster.internal.support.formation.Membership;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.pekko.MissedHeartbeats;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.raftactors.process.RemotingSockets;
+import org.raftactors.internal.support.process.RemotingSockets;
 
 /** Shows the product the sockets of one process. The model has one socket for each address. */
 final class SimulatedSockets implements RemotingSockets {

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.process.RemotingSockets;
+import org.raftactors.internal.support.process.RemotingSockets;
+import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.testkit.actors.EventLoop;
-import org.raftactors.util.BackOff;
 
 /**
  * The model of TCP below one {@link Connection}, with the defaults of Linux. It only decides when

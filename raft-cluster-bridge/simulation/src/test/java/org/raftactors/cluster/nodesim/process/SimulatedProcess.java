@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.testkit.actors.EventLoop;
 import org.raftactors.testkit.actors.SlicedTask;
 

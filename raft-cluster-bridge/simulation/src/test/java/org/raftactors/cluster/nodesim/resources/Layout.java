@@ -21,7 +21,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.actor.machine.applying.WriteBehind;
+import org.raftactors.internal.actor.machine.applying.WriteBehind;
 
 /**
  * The size and the references of the objects of one class, in a JVM with compressed references. The

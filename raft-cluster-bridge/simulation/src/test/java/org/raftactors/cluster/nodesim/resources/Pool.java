@@ -10,17 +10,18 @@ public enum Pool {
   KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
   TABLES("org.raftactors.core.hosted.HostedTable"),
   OPEN_BATCH(
-      "org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.answering.HostAnswers"),
+      "org.raftactors.state.rows.OpenBatch",
+      "org.raftactors.internal.actor.machine.answering.HostAnswers"),
   WAITING_ROWS("org.raftactors.state.rows.WaitingRows"),
   ROW_CACHE("org.raftactors.state.storage.RowCache$Stripe"),
   /** This bound applies to each holder by itself. */
-  REPLICA("org.raftactors.actor.RunningReplica"),
-  CLIENT("org.raftactors.cluster.client."),
-  PARTS("org.raftactors.remoting.Reassembly"),
+  REPLICA("org.raftactors.internal.actor.RunningReplica"),
+  CLIENT("org.raftactors.cluster.internal.client."),
+  PARTS("org.raftactors.internal.network.remoting.Reassembly"),
   QUERIES("org.raftactors.journal.reading.", "org.raftactors.journal.streams."),
   MAILBOXES("org.apache.pekko.dispatch.Envelope"),
   /** The answers that exceed a frame, and wait to be sent in parts. */
-  LARGE_ANSWERS("org.raftactors.remoting.LargeMessages$$Lambda"),
+  LARGE_ANSWERS("org.raftactors.internal.network.remoting.LargeMessages$$Lambda"),
   /** This pool and the next two wait in the queues of remoting, whose model counts the bytes. */
   QUEUED_ANSWERS_TO_READS,
   QUEUED_RESULTS,

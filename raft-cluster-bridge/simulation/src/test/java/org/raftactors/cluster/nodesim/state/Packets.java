@@ -19,7 +19,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.recording.Suspension;
+import org.raftactors.internal.commands.recording.Suspension;
 
 /**
  * Counts rare deliveries and the steps of suspensions when they first reach a disk. It judges

@@ -17,9 +17,9 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.core.post.Packet;
-import org.raftactors.post.Post;
-import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * Tells the judges of each recorded command that one state machine applies. No code of the

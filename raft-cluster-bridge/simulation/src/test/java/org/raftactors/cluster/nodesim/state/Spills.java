@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.testkit.actors.SlicedTask;
 
 /**

@@ -5,7 +5,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 
 /** The steps by which an operator brings an older cluster to what a new cluster begins with. */
 public enum Upgrade implements Action {

@@ -1,9 +1,9 @@
 package org.raftactors.cluster.nodesim.store;
 
 import java.util.List;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
-import org.raftactors.process.ProcessEnvironment;
 
 /** The figures of a modelled store, in the time of its process. */
 final class ModelCounters {

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
-import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The model of the writer thread of a store, as a chain of tasks of its process. It gathers the

@@ -22,11 +22,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
-import org.raftactors.process.ProcessEnvironment;
 
 /** The modelled store on one thread, in virtual time and on the simulated file system. */
 class ModelWriterTest {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.raftactors.cluster.environment.NodeEnvironment;
-import org.raftactors.cluster.environment.NodeStores;
-import org.raftactors.cluster.environment.StoreCleanup;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.environment.NodeStores;
+import org.raftactors.cluster.internal.support.environment.StoreCleanup;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
-import org.raftactors.process.ProcessEnvironment;
 
 /**
  * The stores that one process has opened, with their locks. Pass this to {@link

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.raftactors.cluster.settings.NodePlugins;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.internal.StoreRules.HighMark;
 

@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.internal.RealStoreFaults;
 import org.raftactors.persistence.rocksdb.internal.StuckDisk;
-import org.raftactors.process.ProcessEnvironment;
 
 /** The real store or its model, with the ways in which a test brings about the same faults. */
 abstract class StoreUnderTest {

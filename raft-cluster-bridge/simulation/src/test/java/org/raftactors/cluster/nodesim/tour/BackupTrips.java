@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.fixtures.files.SimulatedDisk;
 
 /** The excursion that checks the backups that the nodes take by themselves. */

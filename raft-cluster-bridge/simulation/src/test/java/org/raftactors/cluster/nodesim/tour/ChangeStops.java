@@ -40,7 +40,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.operator.Calls;
-import org.raftactors.format.Feature;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.monitoring.Monitor;
 
 /**

@@ -19,6 +19,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.MachineFault;
 import org.raftactors.cluster.nodesim.faults.SnapshotFault;
@@ -30,7 +31,6 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.tour.Inquiry.Due;
-import org.raftactors.cluster.system.MappedNode;
 
 /**
  * Each stop causes one trouble in a settled cluster, and demands that the reports show it. In any

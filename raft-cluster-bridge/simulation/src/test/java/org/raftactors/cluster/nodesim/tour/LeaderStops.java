@@ -9,11 +9,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.LeaderTransfer;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.explain.SteeringFacts;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.runtime.explain.SteeringFacts;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.monitoring.Monitor;
 
 /** The ways in which leaderships move: on request, for balance, at a stop and after a crash. */

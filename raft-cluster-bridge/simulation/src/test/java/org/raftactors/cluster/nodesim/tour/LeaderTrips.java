@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.cluster.system.ClusterMap;
 
 /** The excursions that check when leader balancing acts, and when it does not. */
 record LeaderTrips(Trip trip) {

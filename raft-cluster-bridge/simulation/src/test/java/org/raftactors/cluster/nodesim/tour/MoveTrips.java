@@ -10,12 +10,12 @@ import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
 
 /** The excursions that check how many replicas move at once, and when they move. */
 record MoveTrips(Trip trip) {

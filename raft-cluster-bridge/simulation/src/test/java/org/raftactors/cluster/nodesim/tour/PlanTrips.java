@@ -14,10 +14,10 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Endpoint;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.codec.PeerMessage;
 
 /**

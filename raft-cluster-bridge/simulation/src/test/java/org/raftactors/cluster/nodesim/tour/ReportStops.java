@@ -11,12 +11,12 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
 /** The findings and figures that a cluster reports without a fault, which no calm demands. */

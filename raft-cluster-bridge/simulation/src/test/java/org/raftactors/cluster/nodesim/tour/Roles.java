@@ -6,11 +6,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.MappedNode;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 

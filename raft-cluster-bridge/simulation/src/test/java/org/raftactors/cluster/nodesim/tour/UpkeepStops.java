@@ -8,6 +8,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.Token;
+import org.raftactors.cluster.internal.operations.purge.NodePurge;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.losses.Clusters;
@@ -17,7 +18,6 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.store.StoreContents;
-import org.raftactors.cluster.purge.NodePurge;
 
 /** What replicas do to save disk space and messages: snapshots, compaction, purges and sleep. */
 record UpkeepStops(Visit visit, Writes writes, Roles roles) {

@@ -1,7 +1,0 @@
-/** Recovers the state machine from its storage, a snapshot and the log. */
-@InternalApi
-@NullMarked
-package org.raftactors.actor.machine.starting;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,144 @@
+package org.raftactors.internal.actor;
+
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.Read;
+import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
+import org.raftactors.Token;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Refusal;
+import org.raftactors.core.Role;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.post.WatchRequest;
+import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.ReplicaClock;
+import org.raftactors.internal.actor.machine.answering.CoreAnswers;
+import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.ReplicaMonitor;
+
+/** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
+final class ReadIntake {
+
+  private final UnansweredRequests unanswered;
+  private final CoreAnswers answers;
+  private final ReplicaMonitor monitor;
+  private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final ActorSystem<?> system;
+  private final MissedTime missed = new MissedTime();
+
+  ReadIntake(
+      UnansweredRequests unanswered,
+      CoreAnswers answers,
+      ReplicaBlueprint<?, ?, ?> blueprint,
+      ActorSystem<?> system,
+      ReplicaMonitor monitor) {
+    this.unanswered = unanswered;
+    this.answers = answers;
+    this.monitor = monitor;
+    this.blueprint = blueprint;
+    this.system = system;
+  }
+
+  void read(RaftCore core, Effects effects, Read read, long now) {
+    unanswered.readArrives(core.pendingReads(), now);
+    if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
+      monitor.rejected(RejectReason.OVERLOADED, 1);
+      long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
+      answers.reject(read, Refusal.OVERLOADED, core.leader(), untilRoom);
+    } else if (read.level() instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
+      readAtLeast(core, read, stale.token().get(), now);
+    } else if (read.level() instanceof ReadLevel.Stale
+        && core.machineCondition(now) == MachineCondition.STARTING) {
+      monitor.rejected(RejectReason.RESTORING, 1);
+      CoreAnswers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
+    } else if (read.level() instanceof ReadLevel.Stale stale && WatchRequest.isIn(read.query())) {
+      watch(core, effects, read, stale, now);
+    } else if (read.level() instanceof ReadLevel.Stale stale) {
+      core.wake(WakeCause.REQUEST, now);
+      // The clock may have stood still with the process: nobody knows how old the state is.
+      if (blueprint.logStore().mayPromise(system)
+          && answersSoon(core, now)
+          && isRecent(core, stale, now)) {
+        effects.serve(read);
+      } else if (core.isStaleFromRest(now)
+          && core.machineCondition(now) == MachineCondition.SERVING
+          && blueprint.logStore().mayPromise(system)) {
+        core.read(strict(read), now);
+      } else {
+        monitor.rejected(RejectReason.UNAVAILABLE, 1);
+        RejectCause cause =
+            answersSoon(core, now)
+                ? RejectCause.REPLICA_LAGGING
+                : RejectCause.STATE_MACHINE_UNAVAILABLE;
+        CoreAnswers.reject(read, cause, core.leader(), answers.afterElection());
+      }
+    } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
+      LogPosition leased =
+          core.leasedCommit(now, blueprint.environment().clock().wallClockMillis());
+      if (leased != null) {
+        monitor.node().count(Counter.LEASE_READS);
+      }
+      core.read(read, leased, now);
+    } else {
+      core.read(read, now);
+    }
+  }
+
+  /**
+   * A watch does not wake the replica, because any change will. A rejection only sends the client
+   * to another replica, so it is not counted.
+   */
+  private void watch(RaftCore core, Effects effects, Read read, ReadLevel.Stale stale, long now) {
+    if (core.machineCondition(now) == MachineCondition.SERVING
+        && (isRecent(core, stale, now) || core.isStaleFromRest(now))) {
+      effects.serve(read);
+    } else {
+      CoreAnswers.reject(read, RejectCause.REPLICA_LAGGING, core.leader(), answers.afterElection());
+    }
+  }
+
+  /** Compares the two clocks, so that a suspension of the machine counts for the state's age. */
+  void readClocks(long now) {
+    missed.look(now, blueprint.environment().clock().wallClockMillis());
+  }
+
+  private boolean isRecent(RaftCore core, ReadLevel.Stale stale, long now) {
+    readClocks(now);
+    long age = core.stalenessNanos(now);
+    return age <= ReplicaClock.nanosOf(stale.maxLag()) - missed.since(now - age);
+  }
+
+  /**
+   * A token of another partition names no entry here. A linearizable read sees all that came before
+   * it, also what a parent or a merged source has applied.
+   */
+  private void readAtLeast(RaftCore core, Read read, Token token, long now) {
+    boolean isOwn =
+        token.partition().equals(blueprint.spec().partition())
+            && token.generation() <= core.members().fence().generation();
+    core.read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
+  }
+
+  /** A state machine that is blocked before it is far enough would still answer a stale read. */
+  private static Read strict(Read read) {
+    return new Read(
+        read.query(),
+        ReadLevel.LINEARIZABLE,
+        read.resultEncoded(),
+        read.replyTo(),
+        read.generation());
+  }
+
+  /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */
+  private static boolean answersSoon(RaftCore core, long now) {
+    return switch (core.machineCondition(now)) {
+      case SERVING, BLOCKED -> true;
+      case STARTING, MISSING, INSTALLING -> false;
+      case STALLED -> core.role() == Role.LEADER && core.status().configuration().hasOneVoter();
+    };
+  }
+}

@@ -1,0 +1,156 @@
+package org.raftactors.internal.actor.intake;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Expiry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.ShellMessage;
+import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.support.format.Feature;
+
+/**
+ * Lets request ids, tickets and sessions expire in a partition without writes. The table's clock
+ * moves only with entries, so a leader proposes an empty entry when something is due to expire.
+ *
+ * <p>That entry counts only time that this leader has measured on its monotonic clock. A leap of
+ * the wall clock or a stop of the cluster therefore still ages the table by one step at most.
+ * Belongs to the shell; nothing is durable.
+ *
+ * <p>Below format level 4, or while a node's budget for these records is used up, the leader may
+ * append an empty entry every 10 s instead.
+ */
+final class QuietTime {
+  private static final long NEVER = Expiry.NEVER;
+  private static final long STEP_MILLIS = HostedTable.MAX_STEP_MILLIS;
+
+  /** Covers the time between the proposal of an entry and its timestamp. */
+  private static final long MARGIN_MILLIS = 100;
+
+  /** Time between two looks at the budget, which other partitions can fill at any moment. */
+  private static final long LOOK_MILLIS = 60_000;
+
+  private static final long LONGEST_WAIT_MILLIS = 3_600_000;
+
+  private final ActorContext<RaftPartition.Command> context;
+  private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final RaftCore core;
+  private final TableAdmission admission;
+  private final ProposalIntake intake;
+  private Cancellable timer = Cancellable.alreadyCancelled();
+
+  // These times are monotonic milliseconds.
+  private long timerAt = NEVER;
+  private long quietSince;
+
+  /** True if the log has records, so that all its replicas read quiet entries, too. */
+  private boolean holdsIdRows;
+
+  /** The end of the log since {@link #quietSince}; -1 while nothing is watched. */
+  private long lastIndex = -1;
+
+  QuietTime(
+      ActorContext<RaftPartition.Command> context,
+      ReplicaBlueprint<?, ?, ?> blueprint,
+      RaftCore core,
+      TableAdmission admission,
+      ProposalIntake intake) {
+    this.context = context;
+    this.blueprint = blueprint;
+    this.core = core;
+    this.admission = admission;
+    this.intake = intake;
+  }
+
+  /** Takes the next step. Called after each input. */
+  void advance(HostedProgress table, long now) {
+    boolean expires = table.usage().sessions() > 0 || !table.expiry().equals(Expiry.NONE);
+    if (!expires || core.role() != Role.LEADER || core.latestFence().sealed()) {
+      stop();
+      return;
+    }
+    holdsIdRows = table.idRowsMillis() >= 0;
+    long millis = TimeUnit.NANOSECONDS.toMillis(now);
+    if (core.lastProposedIndex() != lastIndex) {
+      lastIndex = core.lastProposedIndex();
+      quietSince = millis;
+    }
+    if (timerAt <= millis) {
+      ticked();
+    } else if (timerAt <= millis + STEP_MILLIS) {
+      return; // the timer comes soon enough
+    }
+    long wait = quietNeeded(table.expiry(), now) - (millis - quietSince);
+    if (wait <= 0) {
+      propose(millis - quietSince, now);
+      wait = STEP_MILLIS;
+    }
+    wait = Math.min(wait, table.usage().sessions() > 0 ? LOOK_MILLIS : LONGEST_WAIT_MILLIS);
+    if (millis + wait + MARGIN_MILLIS < timerAt) {
+      timer.cancel();
+      timerAt = millis + wait;
+      timer =
+          context.scheduleOnce(
+              Duration.ofMillis(wait + MARGIN_MILLIS),
+              context.getSelf(),
+              ShellMessage.QuietTick.INSTANCE);
+    }
+  }
+
+  /**
+   * Returns the length of the quiet after which an entry is due. Entries count for one step only if
+   * an older release may read them. Under a full budget, no gap may be longer than a step, so that
+   * idle sessions expire, too.
+   */
+  private long quietNeeded(Expiry expiry, long now) {
+    if (admission.isFull(now) || (expiry.recordMillis() != NEVER && !countsLongGaps())) {
+      return STEP_MILLIS;
+    }
+    return Math.max(STEP_MILLIS, Math.min(expiry.recordMillis(), expiry.ticketMillis()));
+  }
+
+  private boolean countsLongGaps() {
+    return blueprint.environment().lookup().allows(Feature.QUIET_TIME) || holdsIdRows;
+  }
+
+  private void propose(long quietMillis, long now) {
+    Payload entry = Payload.of(Envelope.quiet(countsLongGaps() ? quietMillis : 0));
+    core.wake(WakeCause.REQUEST, now);
+    if (HostedIntake.isAdmitted(blueprint, core)
+        && core.appliedIndex() >= lastIndex
+        && core.machineCondition(now) == MachineCondition.SERVING
+        && !core.refuses(entry.length(), 0, 0, now)
+        && intake.admitsOwnEntry(core, now)) {
+      ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
+      long generation = core.latestFence().generation();
+      core.propose(
+          new Proposal(entry, new HostedRequest(own, 0, null), EntryKind.HOSTED, generation), now);
+    }
+  }
+
+  void ticked() {
+    timer.cancel();
+    timerAt = NEVER;
+  }
+
+  void stop() {
+    if (lastIndex >= 0) {
+      ticked();
+      lastIndex = -1;
+    }
+  }
+}

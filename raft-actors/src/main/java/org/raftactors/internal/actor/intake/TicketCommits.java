@@ -1,0 +1,83 @@
+package org.raftactors.internal.actor.intake;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+import org.raftactors.internal.actor.machine.ShellMessage;
+import org.raftactors.internal.actor.machine.answering.CoreAnswers;
+import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
+import org.raftactors.internal.actor.machine.applying.CommandCheck;
+import org.raftactors.internal.actor.machine.host.HostMessage;
+import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.monitoring.ReplicaMonitor;
+
+/**
+ * Commits of tickets on their way into a leader's log. The host puts the ticket's command into
+ * each, so that readers of the log find it where it is applied. Belongs to the shell, which keeps
+ * the waiters meanwhile: they are answered also if the host hangs. Nothing is durable.
+ */
+final class TicketCommits {
+  private static final int MAX_WAITING = 4_096;
+
+  private final RaftCore core;
+  private final ActorRef<HostMessage> host;
+  private final ReplicaMonitor monitor;
+  private final CommandCheck check;
+  private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
+  private long lastNumber;
+
+  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core, CommandCheck check) {
+    this.core = core;
+    this.host = incarnation.host();
+    this.monitor = incarnation.monitor();
+    this.check = check;
+  }
+
+  /** Asks the host for the command; false if too many wait for it. */
+  boolean begin(HostedRequest request, HostedEntry.Decide decision) {
+    if (waiting.size() >= MAX_WAITING) {
+      return false;
+    }
+    waiting.put(++lastNumber, request);
+    host.tell(new HostMessage.Complete(lastNumber, decision));
+    return true;
+  }
+
+  void completed(ShellMessage.Completed completed, long now) {
+    HostedRequest request = waiting.remove(completed.number());
+    if (request == null) {
+      return;
+    }
+    if (check.readsDeferred(completed.decision().body(), "refuses the commit of a ticket")) {
+      Payload entry = Payload.of(completed.decision().encode());
+      long generation = request.batch().generation(); // the ticket may have moved meanwhile
+      core.propose(new Proposal(entry, request, EntryKind.HOSTED, generation), now);
+    } else {
+      monitor.rejected(RejectReason.TOO_LARGE, 1);
+      ProposalAnswers refusal = new ProposalAnswers();
+      refusal.tell(request, CoreAnswers.forGood(RejectCause.COMMAND_UNREADABLE));
+      refusal.flush();
+    }
+  }
+
+  boolean areWaiting() {
+    return !waiting.isEmpty();
+  }
+
+  /** Refuses all that wait: none of them is in the log. */
+  void refuse(ProposalResult<byte[]> rejection) {
+    ProposalAnswers refusals = new ProposalAnswers();
+    waiting.values().forEach(request -> refusals.tell(request, rejection));
+    waiting.clear();
+    refusals.flush();
+  }
+}

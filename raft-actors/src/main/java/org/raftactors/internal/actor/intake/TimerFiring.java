@@ -1,0 +1,144 @@
+package org.raftactors.internal.actor.intake;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.core.Proposal;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.actor.machine.ShellMessage;
+import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.host.HostMessage;
+import org.raftactors.internal.actor.machine.host.Incarnation;
+
+/**
+ * Proposes, at a leader, the entries that fire timers and scheduled commands. One round at a time:
+ * wait until the first is due, ask the host for those that are, propose them as the core has room,
+ * wait until they are applied. Belongs to the shell. Nothing is durable: each leader begins with
+ * what it has applied, and the table lets only one entry fire a timer.
+ */
+final class TimerFiring {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final StepBound ROUND_TIMERS = new StepBound("timers in a round", 1_024, 1);
+  private static final StepBound ROUND_BYTES =
+      new StepBound("bytes in a round of timers", 1 << 20, 1);
+
+  /** The time of the log may leap ahead of the monotonic one. */
+  private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+  private final ActorContext<RaftPartition.Command> context;
+  private final Incarnation<?, ?, ?> incarnation;
+  private final RaftCore core;
+  private final ProposalIntake intake;
+  private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
+  private Cancellable timer = Cancellable.alreadyCancelled();
+  private long timerFor = NEVER;
+  private boolean asking;
+
+  /** Index of the last entry that was proposed here. */
+  private long proposedIndex;
+
+  TimerFiring(
+      ActorContext<RaftPartition.Command> context,
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core,
+      ProposalIntake intake) {
+    this.context = context;
+    this.incarnation = incarnation;
+    this.core = core;
+    this.intake = intake;
+  }
+
+  /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
+  void advance(long nextDueMillis, long now) {
+    if (nextDueMillis == NEVER || core.role() != Role.LEADER || core.latestFence().sealed()) {
+      stop();
+    } else if (!due.isEmpty()) {
+      propose(now);
+    } else if (nextDueMillis < timerFor
+        && isRoundOver()
+        && core.machineCondition(now) == MachineCondition.SERVING) {
+      long logMillis = core.logTimeMillis(now);
+      if (nextDueMillis <= logMillis) {
+        asking = true;
+        incarnation
+            .host()
+            .tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS.get(), ROUND_BYTES.get()));
+      } else {
+        wakeIfOverdue(nextDueMillis, now);
+        schedule(nextDueMillis, Math.min(nextDueMillis - logMillis, LONGEST_WAIT_MILLIS));
+      }
+    }
+  }
+
+  /**
+   * A sleeping leader hears no clocks, so its log misses a leap that has lasted. It looks again
+   * after each wait, because the other clocks may leap later than its own.
+   */
+  private void wakeIfOverdue(long dueMillis, long now) {
+    if (dueMillis <= incarnation.blueprint().environment().clock().steadyMillis()) {
+      core.wake(WakeCause.REQUEST, now);
+    }
+  }
+
+  /** The core may refuse what it has taken and not appended yet: then the log ends earlier. */
+  private boolean isRoundOver() {
+    return !asking && core.appliedIndex() >= Math.min(proposedIndex, core.lastProposedIndex());
+  }
+
+  private void schedule(long dueMillis, long waitMillis) {
+    timer.cancel();
+    timerFor = dueMillis;
+    timer =
+        context.scheduleOnce(
+            Duration.ofMillis(waitMillis), context.getSelf(), ShellMessage.TimerTick.INSTANCE);
+  }
+
+  void ticked() {
+    timer.cancel();
+    timerFor = NEVER;
+  }
+
+  void found(List<HostedEntry> timers) {
+    asking = false;
+    timers.forEach(fire -> due.add(Payload.of(fire.encode())));
+  }
+
+  /** A timer fires even if max-entry-bytes was lowered after it was set. */
+  private boolean hasRoomFor(Payload entry, long now) {
+    int maxBytes = incarnation.blueprint().settings().core().maxEntryBytes();
+    return !core.refuses(Math.min(entry.length(), maxBytes), 0, 0, now);
+  }
+
+  private void propose(long now) {
+    core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
+    while (!due.isEmpty() && hasRoomFor(due.getFirst(), now) && intake.admitsOwnEntry(core, now)) {
+      Payload entry = due.removeFirst();
+      ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
+      HostedRequest nobody = new HostedRequest(own, 0, null);
+      // If the timer has moved to a child meanwhile, this entry has no effect.
+      long generation = core.latestFence().generation();
+      core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);
+      proposedIndex = core.lastProposedIndex();
+    }
+  }
+
+  /** Drops the round: there is no timer, this replica does not lead, or it must not write. */
+  void stop() {
+    if (timerFor != NEVER) {
+      ticked();
+    }
+    due.clear();
+    proposedIndex = 0;
+  }
+}

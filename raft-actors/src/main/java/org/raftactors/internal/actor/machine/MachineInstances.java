@@ -1,0 +1,69 @@
+package org.raftactors.internal.actor.machine;
+
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.util.HashMap;
+import java.util.Map;
+import org.raftactors.StateMachine;
+import org.raftactors.internal.support.util.WeakIdentity;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machines that the application has handed out in this process, by identity. Two replicas
+ * that shared an instance would save each other's state in their snapshots, and apply commands
+ * twice after a restart. Thread-safe; nothing is durable, and no instance is kept alive.
+ */
+final class MachineInstances {
+
+  /** The owner of an instance that has been closed. */
+  private static final String NOBODY = "";
+
+  private final ThrottledLog log =
+      new ThrottledLog(LoggerFactory.getLogger(MachineInstances.class));
+  private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+  private final Map<WeakIdentity, String> owners = new HashMap<>();
+
+  /**
+   * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
+   * because it does no harm if it resets itself or keeps its whole state in storage of its own. An
+   * instance that cannot hold state may be shared.
+   *
+   * @param owner label of the replica
+   * @throws StateMachineFailure if the instance is open already; it must not be closed then
+   */
+  synchronized void opened(StateMachine<?, ?, ?> instance, String owner) {
+    for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
+      owners.remove(gone);
+    }
+    String type = instance.getClass().getName();
+    WeakIdentity identity = new WeakIdentity(instance, collected);
+    String former = owners.get(identity);
+    if (former != null && StatelessClasses.contains(instance.getClass())) {
+      return;
+    } else if (former != null && !former.equals(NOBODY)) {
+      // The replicas of different groups of plain actors have the same labels.
+      String other =
+          former.equals(owner) ? "it, or a replica of another group or cluster," : former;
+      throw new StateMachineFailure(
+          FailureCode.SHARED_INSTANCE,
+          ("%s was given the instance of %s that %s already uses: the factory must make a new state"
+                  + " machine for each call")
+              .formatted(owner, type, other));
+    }
+    owners.put(identity, owner);
+    if (former != null) {
+      log.warn(
+          "{} was given an instance of {} that has been used and closed before. If that instance"
+              + " still holds its state, commands are applied twice: the factory must make a new"
+              + " state machine for each call",
+          owner,
+          type);
+    }
+  }
+
+  synchronized void closed(StateMachine<?, ?, ?> instance) {
+    owners.replace(new WeakIdentity(instance, null), NOBODY);
+  }
+}

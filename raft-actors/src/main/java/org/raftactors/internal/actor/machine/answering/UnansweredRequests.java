@@ -1,0 +1,235 @@
+package org.raftactors.internal.actor.machine.answering;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.Read;
+import org.raftactors.RejectCause;
+import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.DrainRate;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Uncertainty;
+import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.recording.RunningCommand;
+
+/**
+ * Requests that the state machine's host has not answered. Each client gets exactly one answer,
+ * also if the host dies, or hangs in a call while the shell ends. The host takes each answer upon
+ * itself, in the order of the handing over, before it gives it; the shell ends that and answers the
+ * rest.
+ */
+public final class UnansweredRequests {
+
+  /**
+   * The place of a read in the order of the handing over. The host empties it, because the reply
+   * address of a local caller keeps the answer, and the shell may get no further message for long.
+   */
+  private static final class Place {
+    @Nullable Read read;
+    @Nullable Place next;
+  }
+
+  /** Progress of the host. Written by the host, until the shell ends it. */
+  public static final class Progress {
+    private static final long ENDED = Long.MAX_VALUE;
+
+    private final AtomicLong answeredIndex = new AtomicLong(-1);
+    private final AtomicLong servedReads = new AtomicLong();
+    private final AtomicLong returnedCalls = new AtomicLong();
+    private final AtomicBoolean inOtherCall = new AtomicBoolean();
+    private volatile HostedProgress hosted = HostedProgress.NONE;
+    private volatile long scheduledMillis = Long.MAX_VALUE;
+    private Place lastServed = new Place();
+    private volatile @Nullable RunningCommand running;
+
+    /** The recorded command that the host is running, or null. */
+    public @Nullable RunningCommand running() {
+      return running;
+    }
+
+    public void running(@Nullable RunningCommand command) {
+      running = command;
+    }
+
+    public long returnedCalls() {
+      return returnedCalls.getAcquire();
+    }
+
+    /** Tells whether the shell has ended, so that nobody would abort a further command. */
+    public boolean isEnded() {
+      return answeredIndex.get() == ENDED;
+    }
+
+    /** The log time at which a leader must ask the host for due scheduled commands. */
+    public long scheduledMillis() {
+      return scheduledMillis;
+    }
+
+    public void scheduledMillis(long next) {
+      scheduledMillis = next;
+    }
+
+    /** At least as new as all that the host has told the shell. */
+    public HostedProgress hosted() {
+      return hosted;
+    }
+
+    public void hosted(HostedProgress newer) {
+      hosted = newer;
+    }
+
+    /**
+     * The host is about to answer the waiter of an entry, and will before it ends.
+     *
+     * @return false if the shell has answered in its place
+     */
+    boolean mayAnswer(long index) {
+      long before = answeredIndex.getPlain();
+      return before != ENDED && answeredIndex.compareAndSet(before, index);
+    }
+
+    /** Index of the last entry whose waiter may have an answer. */
+    public long answeredIndex() {
+      return answeredIndex.get();
+    }
+
+    /** The same for the next read. */
+    boolean mayAnswerRead() {
+      long before = servedReads.getPlain();
+      if (before == ENDED || !servedReads.compareAndSet(before, before + 1)) {
+        return false;
+      }
+      lastServed = Objects.requireNonNullElse(lastServed.next, lastServed);
+      lastServed.read = null;
+      return true;
+    }
+
+    /** The state machine has returned from one more call. */
+    public void returned() {
+      returnedCalls.setRelease(returnedCalls.getPlain() + 1);
+    }
+
+    /** A query or a view begins or ends. */
+    public void otherCall(boolean begins) {
+      inOtherCall.setRelease(begins);
+      returned();
+    }
+
+    /** Grows with each call, answer and read. */
+    private long moves() {
+      return returnedCalls.getAcquire() + answeredIndex.getAcquire() + servedReads.getAcquire();
+    }
+  }
+
+  private final Progress progress = new Progress();
+  private final ArrayDeque<ApplyBatch> batches = new ArrayDeque<>();
+  private final ArrayDeque<Place> reads = new ArrayDeque<>();
+  private final DrainRate readRate = new DrainRate();
+  private Place lastAdded = progress.lastServed;
+  private long removedReads;
+  private long measuredReads;
+  private long seenMoves;
+
+  public Progress progress() {
+    return progress;
+  }
+
+  /** Tells the core if the host has done anything since the last time, also within a batch. */
+  public void tellProgress(RaftCore core, long now) {
+    long moves = progress.moves();
+    if (moves != seenMoves) {
+      seenMoves = moves;
+      core.machineMoved(progress.inOtherCall.getAcquire(), now);
+    }
+  }
+
+  public void add(ApplyBatch batch) {
+    batches.add(batch);
+  }
+
+  public void add(Read read) {
+    Place place = new Place();
+    place.read = read;
+    lastAdded.next = place; // The message that hands the read over publishes this to the host.
+    lastAdded = place;
+    reads.add(place);
+  }
+
+  /** Number of reads that the host has not answered. */
+  public int openReads() {
+    forgetServedReads(progress.servedReads.getAcquire());
+    return reads.size();
+  }
+
+  /** Measures the rate of answers when a read arrives; {@code inCore} others wait in the core. */
+  public void readArrives(int inCore, long now) {
+    if (openReads() + inCore == 0) {
+      readRate.filled(now); // the time of the last answer is unknown
+    } else if (removedReads > measuredReads) {
+      readRate.drained(removedReads - measuredReads, now);
+    }
+    measuredReads = removedReads;
+  }
+
+  /** The pause that a read refused as overloaded suggests, in nanoseconds. */
+  public long readRetryAfter(int inCore, long now) {
+    return readRate.retryAfter((long) reads.size() + inCore, now);
+  }
+
+  /** Forgets the batches that the host has finished. */
+  public void applied(long index) {
+    while (!batches.isEmpty() && batches.peek().lastIndex() <= index) {
+      batches.remove();
+    }
+    forgetServedReads(progress.servedReads.getAcquire());
+  }
+
+  private void forgetServedReads(long served) {
+    while (removedReads < served) {
+      reads.remove();
+      removedReads++;
+    }
+  }
+
+  /** Answers everything that the host has not, which answers nothing from then on. */
+  public void abandon(Duration retryAfter) {
+    abandonEntries(progress.answeredIndex.getAndSet(Progress.ENDED));
+    long served = progress.servedReads.getAndSet(Progress.ENDED);
+    if (served != Progress.ENDED) {
+      forgetServedReads(served);
+    }
+    for (Place place : reads) {
+      CoreAnswers.reject(
+          Objects.requireNonNull(place.read), RejectCause.REPLICA_STOPPED, null, retryAfter);
+    }
+    reads.clear();
+  }
+
+  /** Answers all proposers that the host has not. Only after it has ceased to apply. */
+  public void abandonEntries() {
+    abandonEntries(progress.answeredIndex.getAcquire());
+  }
+
+  private void abandonEntries(long answered) {
+    for (ApplyBatch batch : batches) {
+      abandon(batch, answered);
+    }
+    batches.clear();
+  }
+
+  /** Answers the waiters of a batch behind an index: applied perhaps, answered by nobody. */
+  public static void abandon(ApplyBatch batch, long answeredIndex) {
+    ProposalAnswers answers = new ProposalAnswers();
+    @Nullable Object[] waiters = batch.waiters();
+    for (int i = 0; i < waiters.length; i++) {
+      Object waiter = waiters[i];
+      if (waiter != null && batch.firstIndex() + i > answeredIndex) {
+        answers.tell(waiter, CoreAnswers.unknown(Uncertainty.STOPPED));
+      }
+    }
+    answers.flush();
+  }
+}

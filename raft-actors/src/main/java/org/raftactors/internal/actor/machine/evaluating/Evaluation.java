@@ -1,0 +1,490 @@
+package org.raftactors.internal.actor.machine.evaluating;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.RejectCause;
+import org.raftactors.codec.CodecException;
+import org.raftactors.codec.PayloadLimit;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.ValueTooLargeException;
+import org.raftactors.core.Round;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Failure;
+import org.raftactors.core.hosted.FailureCause;
+import org.raftactors.core.hosted.Forecast;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.StoredIds;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.actor.machine.ReplicaClock;
+import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.WaitingCommand;
+import org.raftactors.internal.actor.machine.applying.BatchBudget;
+import org.raftactors.internal.actor.machine.applying.CommandCalls;
+import org.raftactors.internal.actor.machine.applying.DeliveryPace;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
+import org.raftactors.internal.actor.machine.applying.HostedApplier;
+import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.commands.recording.RunningCommand;
+import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.tracing.Tracing;
+import org.raftactors.monitoring.ApplicationFailures;
+
+/**
+ * Runs the commands of one {@link Round} at a leader, and returns their records. The commands run
+ * on a draft, so each sees the earlier commands of the round, and nothing else changes. The leader
+ * later applies the records as any follower does, and a deposed leader has nothing to undo.
+ *
+ * <p>Failures and the answers to retries are records, too. They count only once they are committed
+ * behind the state that was read, so a deposed leader cannot reject what its successor has applied.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+public final class Evaluation<C, R> {
+
+  private static final StepBound ROUND_BYTES =
+      new StepBound("bytes of records in a round", 1 << 20, 1);
+
+  /** Reads wait behind a round, so it ends after this time unless commits are slow. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A step of forgetting has no command, but this verdict cannot be encoded without a run. */
+  private static final Verdict CHECKED_STEP =
+      new Verdict.Done(List.of(new Verdict.Run(null, new byte[0])));
+
+  private final Round round;
+  private final ReplicaClock clock;
+  private final EntryContext context;
+  private final HostedApplier<C, R> applier;
+  private final CommandCalls<C, R> calls;
+  private final Recorder recorder;
+  private final Post post;
+  private final Recorder.Draft draft;
+  private final Forecast forecast;
+  private final StoredIds ids;
+  private final int quietSeconds;
+  private final Set<List<String>> namedPairs = new HashSet<>();
+
+  /** Whether the round has a step of forgetting, which can change which letters fit. */
+  private boolean forgets;
+
+  /** The command that runs or has just failed; null if it could not be decoded. */
+  private @Nullable C running;
+
+  /** The call that the shell has aborted, with which the round ends. */
+  private @Nullable RunningCommand aborted;
+
+  /** A request of the round, with its place and its bytes as a hosted entry. */
+  private record Request(int place, LogEntry entry, Payload bytes, Envelope read) {
+    Body body() {
+      return read.entry().body();
+    }
+
+    boolean fits(Verdict verdict) {
+      return Recorded.size(verdict, bytes) <= PayloadLimit.MAX_BYTES;
+    }
+  }
+
+  /** Begins a round, before which the host has applied no entry for {@code quietMillis}. */
+  public Evaluation(
+      Round round,
+      ReplicaClock clock,
+      long quietMillis,
+      EntryContext context,
+      HostedApplier<C, R> applier,
+      CommandCalls<C, R> calls,
+      Recorder recorder,
+      Post post) {
+    this.round = round;
+    this.clock = clock;
+    this.context = context;
+    this.applier = applier;
+    this.calls = calls;
+    this.recorder = recorder;
+    this.post = post;
+    this.draft = recorder.draft(applier.values);
+    this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
+    this.ids = forecast.storedIds(draft.ids(), applier.state().log());
+    boolean agesIds =
+        quietMillis > HostedTable.MAX_STEP_MILLIS && applier.state().progress().idRowsMillis() >= 0;
+    this.quietSeconds = agesIds ? Math.toIntExact(quietMillis / 1000) : 0;
+  }
+
+  /**
+   * Returns the payloads of the first entries of the round, which is at least one entry.
+   *
+   * <p>The next round begins only when this one is committed and applied. If that is slow, as in a
+   * young JVM on a busy machine, short rounds could not keep up with the requests. So a round may
+   * run for as long as its first request has waited since the previous round.
+   *
+   * @param previousEnd the monotonic time at which the previous round was evaluated
+   */
+  public List<Payload> run(BatchBudget.Share memory, long previousEnd) {
+    List<Payload> records = new ArrayList<>(round.entries().size());
+    long began = clock.nanos();
+    long waited = began - Math.max(previousEnd, round.admittedAt().get(0));
+    long mostNanos = Math.max(ROUND_NANOS, Math.min(waited, LONGEST_ROUND_NANOS));
+    long bytes = 0;
+    applier.slowFailures.forgetUpTo(round.admittedAt().get(0));
+    do {
+      Payload record = evaluate(request(records.size()));
+      records.add(record);
+      bytes += record.length();
+      memory.holdRows(bytes + draft.bytes());
+    } while (records.size() < round.entries().size()
+        && bytes < Math.min(ROUND_BYTES.get(), round.mostBytes())
+        && !memory.isFull()
+        && aborted == null
+        && !(forgets && mayDependOnMarks(request(records.size())))
+        && clock.nanos() - began < mostNanos);
+    memory.end();
+    return records;
+  }
+
+  /** Returns the suspension whose command has given its thread back in this round, or null. */
+  public @Nullable Suspension returned() {
+    return aborted == null ? null : aborted.suspension();
+  }
+
+  private Request request(int place) {
+    LogEntry entry = round.entries().get(place);
+    Payload bytes = entry.payload();
+    if (entry.kind() == EntryKind.COMMAND) {
+      Command plain = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
+      bytes = Payload.of(new HostedEntry.Plain(0, Body.of(plain)).encode());
+    }
+    return new Request(place, entry, bytes, Envelope.decode(bytes));
+  }
+
+  /** Other requests decide on the marks only when they are applied, so they may follow any step. */
+  private static boolean mayDependOnMarks(Request request) {
+    Packet packet = request.body().packet();
+    return packet != null && !packet.kind().forgets() && packet.kind() != Packet.Kind.SETTLE;
+  }
+
+  private Payload evaluate(Request request) {
+    context.at(request.entry);
+    draft.beginEntry();
+    boolean tableAdmits = forecast.isSure(request.read);
+    boolean postAdmits = isSure(request.body().packet());
+    if (tableAdmits && isCheckedStep(request)) {
+      return record(request, CHECKED_STEP, Recorded.NO_ID);
+    } else if (!Recorded.isNeededFor(request.read.entry())) {
+      boolean expiresIds = request.place == 0 && (ids.dropped() != 0 || quietSeconds > 0);
+      return expiresIds ? record(request, Verdict.Empty.PASSED, Recorded.NO_ID) : request.bytes;
+    } else if (!tableAdmits || !postAdmits) {
+      return record(request, Verdict.Empty.NOT_RUN, Recorded.NO_ID);
+    }
+    return StoredIds.covers(request.read.entry())
+        ? evaluateWithId(request)
+        : record(request, runCommands(request), Recorded.NO_ID);
+  }
+
+  /** A step of forgetting needs no record, but a record spares the replicas their reads. */
+  private boolean isCheckedStep(Request request) {
+    Packet packet = request.body().packet();
+    return packet != null
+        && packet.kind().forgets()
+        && request.read.entry() instanceof HostedEntry.Plain
+        && applier.allows(Feature.IDLE_PAIRS)
+        && post.admits(context, packet)
+        && post.hasMarksOf(packet);
+  }
+
+  private Payload record(Request request, Verdict verdict, int idSlot) {
+    Recorded record =
+        request.place == 0
+            ? new Recorded(verdict, 0, quietSeconds, ids.dropped(), idSlot)
+            : new Recorded(verdict, request.place, 0, 0, idSlot);
+    return record.around(request.bytes);
+  }
+
+  /** The draft has no marks, so only the first packet of a round that names a pair is sure. */
+  private boolean isSure(@Nullable Packet packet) {
+    forgets |= packet != null && packet.kind().forgets();
+    if (packet == null
+        || (packet.kind() != Packet.Kind.DELIVER && packet.kind() != Packet.Kind.RESET)) {
+      return true;
+    }
+    List<List<String>> pairs = packet.letters().stream().map(Letter::pair).toList();
+    boolean isFirst = pairs.stream().noneMatch(namedPairs::contains);
+    namedPairs.addAll(pairs);
+    return isFirst && post.admits(context, packet);
+  }
+
+  private Payload evaluateWithId(Request request) {
+    Outcome first = ids.find(request.read);
+    if (first != null && first.resultBytes() > 0 && !request.fits(new Verdict.Answered(first))) {
+      return answer(request, Outcome.Kind.LOST);
+    } else if (first != null) {
+      boolean renews = request.read.renews() && first.kind() != Outcome.Kind.MISMATCH;
+      int slot = renews ? ids.keep(request.read, first) : Recorded.NO_ID;
+      return record(request, new Verdict.Answered(first), slot);
+    } else if (request.body().isEmpty()) {
+      return answer(request, Outcome.Kind.ABSENT);
+    } else if (!recorder.records()) {
+      // This build records only while ids are in rows, which new rows would prolong for ever.
+      return forecast.addsToHeap((HostedEntry.Once) request.read.entry())
+          ? record(request, runCommands(request), Recorded.ID_ON_HEAP)
+          : answer(request, Outcome.Kind.FULL);
+    }
+    Verdict verdict = runCommands(request);
+    // A failure leaves its id free for a retry.
+    int slot =
+        verdict instanceof Verdict.Done done
+            ? ids.keep(request.read, done.outcome(request.entry, request.body()))
+            : Recorded.NO_ID;
+    return record(request, verdict, slot);
+  }
+
+  private Payload answer(Request request, Outcome.Kind kind) {
+    return record(request, new Verdict.Answered(Outcome.of(kind)), Recorded.NO_ID);
+  }
+
+  private Verdict runCommands(Request request) {
+    HostedEntry entry = request.read.entry();
+    long admittedAt = round.admittedAt().get(request.place);
+    Verdict ofCopy = applier.slowFailures.find(entry.position(), request.bytes, admittedAt);
+    if (ofCopy != null) {
+      return ofCopy;
+    }
+    long began = clock.nanos();
+    Verdict verdict = runAll(request, began);
+    long took = verdict instanceof Verdict.Failed ? clock.nanos() - began : 0;
+    boolean delivers = entry.body().packet() != null;
+    // Equal plain commands are separate requests, but a void round offers an aborted one again.
+    boolean mayRecur = !(entry instanceof HostedEntry.Plain) || delivers || aborted != null;
+    if (mayRecur && took >= DeliveryPace.LONGEST_NANOS) {
+      // A relay may have stopped waiting, and must learn of the failure from its next delivery.
+      long until = clock.nanos() + (delivers && returned() == null ? took : 0);
+      applier.slowFailures.add(entry.position(), request.bytes, verdict, until);
+    }
+    return verdict;
+  }
+
+  private Verdict runAll(Request request, long began) {
+    int count = request.body().commands().size();
+    Packet divisible = count > 1 ? request.body().packet() : null;
+    if (divisible != null && applier.pace.limit(divisible) < count) {
+      return divide(divisible, applier.pace.limit(divisible));
+    }
+    List<Verdict.Run> runs = new ArrayList<>(count);
+    long roomInEntry = PayloadLimit.MAX_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes);
+    Changes changes = new Changes(roomInEntry >= Changes.MAX_BYTES + Changes.ROOM_FOR_MARKS);
+    long room = Math.min(Changes.MAX_BYTES, roomInEntry);
+    try {
+      while (runs.size() < count) {
+        if (divisible != null
+            && !runs.isEmpty()
+            && clock.nanos() - began >= DeliveryPace.LONGEST_NANOS) {
+          draft.undoEntry();
+          return divide(divisible, runs.size());
+        }
+        Verdict.Run run = runCommand(request, runs.size(), changes);
+        room -= run.size();
+        if (room + changes.markBytes() < 0) {
+          throw new Changes.OutcomeTooLargeException();
+        }
+        runs.add(run);
+      }
+      return new Verdict.Done(runs);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
+      draft.undoEntry();
+      Throwable cause = aborted == null ? e : Objects.requireNonNull(aborted.failure());
+      // After a failure, the relay sends all pairs of the delivery at once, so they must fit, too.
+      long fitting =
+          1 + (runs.size() + 1) * DeliveryPace.LONGEST_NANOS / Math.max(1, clock.nanos() - began);
+      return divisible != null && fitting < count
+          ? divide(divisible, (int) fitting)
+          : failure(request, runs.size(), cause);
+    }
+  }
+
+  private Verdict divide(Packet delivery, int fitting) {
+    applier.pace.divided(delivery, fitting);
+    return new Verdict.Failed(fitting, new Failure.TooSlow());
+  }
+
+  private Verdict.Run runCommand(Request request, int place, Changes changes) {
+    running = null;
+    C command = command(request, place);
+    running = command;
+    Tracing.Span span =
+        applier.span(
+            WaitingCommand.tracesOf(round.waiters().get(request.place)),
+            place,
+            command,
+            request.body().packet() != null);
+    byte[] result;
+    try {
+      result = resultOf(request, place, command, changes);
+    } catch (Throwable e) {
+      span.end(e);
+      throw e;
+    }
+    span.end(null);
+    boolean passesOn = span.trace() != null && recorder.records() && applier.mayStoreTraces(post);
+    return new Verdict.Run(result, changes.endCommand(passesOn ? span.trace() : null));
+  }
+
+  private byte @Nullable [] resultOf(Request request, int place, C command, Changes changes) {
+    Body body = request.body();
+    boolean hasCaller =
+        body.packet() == null && !(request.read.entry() instanceof HostedEntry.Fire);
+    R result =
+        calls.call(
+            (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
+            recorder.records()
+                ? context.of(body, place, () -> applier.secureRandom)
+                : context.of(body, place),
+            request.entry,
+            command);
+    byte[] encoded = null;
+    if (result != null && recorder.records()) {
+      encoded = encodeChecked(result, request.entry);
+    } else if (result != null || hasCaller) {
+      encoded = applier.encode(result, 0, request.entry);
+    }
+    return encoded;
+  }
+
+  /** A failure of the application's own codec only loses the result. Anything else is thrown. */
+  private byte @Nullable [] encodeChecked(R result, LogEntry entry) {
+    Codec<R> codec = applier.codecs.result();
+    byte[] bytes;
+    try {
+      bytes = applier.values.encode(codec, result, Changes.MAX_BYTES);
+    } catch (ValueTooLargeException e) {
+      throw new Changes.OutcomeTooLargeException(e);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      if (ValueCheck.covers(codec)) {
+        throw e;
+      }
+      bytes = null;
+    }
+    if (bytes == null) {
+      return applier.encode(result, 0, entry); // This fails again, and logs why.
+    }
+    applier.values.verify(codec, result, bytes);
+    return bytes;
+  }
+
+  /** Throws if the command's key is suspended. */
+  private RunningCommand begin(Body body, int place, C command) {
+    Packet delivery = body.packet();
+    String key =
+        delivery != null
+            ? delivery.letters().get(place).to()
+            : applier
+                .keyOf(command)
+                .filter(it -> it.length() <= Suspension.LONGEST_KEY)
+                .orElse(null);
+    Suspension known = key == null ? null : recorder.suspensionOf(key);
+    if (known != null && known.rejectsCommands()) {
+      throw new Declined(RejectCause.KEY_SUSPENDED);
+    }
+    long granted = known == null ? 0 : known.grantedMillis();
+    return new RunningCommand(key, command.getClass(), granted, clock::nanos);
+  }
+
+  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
+  private R runWatched(
+      RunningCommand call, ApplyContext at, C command, boolean hasCaller, Changes changes) {
+    draft.watch(call);
+    applier.progress.running(call);
+    Object result;
+    try {
+      if (applier.progress.isEnded()) {
+        throw new Declined(RejectCause.COMMAND_FAILED);
+      }
+      result = draft.run(at, command, hasCaller, changes);
+    } finally {
+      applier.progress.running(null);
+      call.end();
+      aborted = call.failure() == null ? null : call;
+    }
+    call.throwIfAborted(); // The application may have swallowed the interrupt.
+    return (R) result;
+  }
+
+  @SuppressWarnings("unchecked") // by the same codec
+  private C command(Request request, int place) {
+    Object waiter = round.waiters().get(request.place);
+    if (waiter instanceof HostedRequest hosted && hosted.decoded() != null) {
+      return (C) hosted.decoded().get(place);
+    } else if (waiter instanceof WaitingCommand plain && plain.decoded() != null) {
+      return (C) plain.decoded();
+    }
+    Object from = waiter instanceof WaitingCommand waiting ? waiting.replyTo() : "a client";
+    C command = (C) applier.check.decode(request.body().commands().get(place), from);
+    if (command == null) {
+      throw new Declined(RejectCause.COMMAND_UNREADABLE);
+    }
+    return command;
+  }
+
+  private Verdict failure(Request request, int place, Throwable thrown) {
+    if (thrown instanceof KeyNotOwnedException foreign) {
+      NotOwned reason = applier.notOwned(foreign);
+      applier.refused(request.entry, reason, foreign, false);
+      HostedEntry hosted = request.read.entry();
+      boolean staysFree =
+          hosted instanceof HostedEntry.Once || hosted instanceof HostedEntry.Decide;
+      return new Verdict.Failed(place, new Failure.ForeignKey(reason.position(), !staysFree));
+    } else if (thrown instanceof Declined declined) {
+      if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
+        applier.failed(
+            new IllegalStateException("a timer stays pending. " + declined.getMessage()),
+            request.read.entry(),
+            running);
+      }
+      return new Verdict.Failed(place, declined.asFailure());
+    }
+    // A relay divides the messages that are too large only together, so none of them has failed.
+    boolean isDivisible = request.body().packet() != null && place > 0;
+    boolean isTooLarge = thrown instanceof Changes.OutcomeTooLargeException;
+    if (!(isDivisible && isTooLarge)) {
+      applier.failed(thrown, request.read.entry(), running);
+    }
+    String exception =
+        isTooLarge ? Changes.OutcomeTooLargeException.STORED_NAME : thrown.getClass().getName();
+    return CodecException.adviceIn(thrown)
+        .map(CodecException::withSimpleNames)
+        .map(advice -> threw(place, exception + ": " + advice))
+        .filter(request::fits)
+        .orElseGet(() -> threw(place, exception));
+  }
+
+  private static Verdict threw(int place, String exception) {
+    return new Verdict.Failed(place, new Failure.Caused(FailureCause.COMMAND_FAILED, exception));
+  }
+}

@@ -1,0 +1,112 @@
+package org.raftactors.internal.actor.machine.host;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.internal.support.tracing.Tracing;
+import org.raftactors.snapshot.TimerLimit;
+
+/**
+ * Work of the {@link StateMachineHost} that ends on other threads. During a pause its messages wait
+ * here, in order; the apply backlog and the bound on reads limit them. Nothing is durable.
+ */
+final class HostTasks {
+
+  private final ActorContext<HostMessage> actor;
+  private final Tracing tracing;
+  private final String label;
+  private final Consumer<HostMessage> handler;
+  private final ArrayDeque<HostMessage> waiting = new ArrayDeque<>(0);
+  private boolean paused;
+
+  HostTasks(ActorContext<HostMessage> actor, String label, Consumer<HostMessage> handler) {
+    this.actor = actor;
+    this.tracing = Tracing.get(actor.getSystem());
+    this.label = label;
+    this.handler = message -> tracing.ofNoRequest().run(() -> handler.accept(message));
+  }
+
+  /**
+   * Runs the host's first step, and returns the behavior that receives its messages. A message may
+   * bring the trace of one request along, so each step runs outside of all requests.
+   *
+   * @param last runs when the host stops. It also runs if the first step throws, since Pekko sends
+   *     no signal to an actor that has no behavior yet.
+   */
+  Behavior<HostMessage> behavior(Runnable first, Runnable last) {
+    try {
+      tracing.ofNoRequest().run(first);
+    } catch (Throwable e) {
+      last.run();
+      throw e;
+    }
+    return Behaviors.receive(HostMessage.class)
+        .onAnyMessage(
+            message -> {
+              receive(message);
+              return Behaviors.same();
+            })
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              last.run();
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private void receive(HostMessage message) {
+    if (message instanceof HostMessage.Continue ended) {
+      tracing.ofNoRequest().run(ended.next());
+    } else if (paused) {
+      waiting.add(message);
+    } else {
+      handler.accept(message);
+    }
+    while (!paused && !waiting.isEmpty()) {
+      handler.accept(waiting.remove());
+    }
+  }
+
+  /** Has a message handled before all that wait. */
+  void next(HostMessage message) {
+    waiting.addFirst(message);
+  }
+
+  /** Goes on in the host when work has ended, also during a pause. A failure ends the replica. */
+  <T> void when(CompletionStage<T> work, Consumer<T> next) {
+    actor.pipeToSelf(
+        work,
+        (result, failure) ->
+            new HostMessage.Continue(
+                () -> {
+                  if (failure != null) {
+                    throw RecoveredStateMachine.failureOf(label, failure);
+                  }
+                  next.accept(result);
+                }));
+  }
+
+  /** The same, and no other message is handled until then. */
+  <T> void pauseFor(CompletionStage<T> work, Consumer<T> next) {
+    paused = true;
+    when(
+        work,
+        result -> {
+          paused = false;
+          next.accept(result);
+        });
+  }
+
+  Cancellable after(Duration delay, Runnable next) {
+    return actor.scheduleOnce(
+        TimerLimit.cut(delay), actor.getSelf(), new HostMessage.Continue(next));
+  }
+}

@@ -1,0 +1,83 @@
+package org.raftactors.internal.actor.machine.host;
+
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.StateMachine;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.actor.machine.SnapshotSource;
+import org.raftactors.internal.actor.machine.Tenancy;
+import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
+import org.raftactors.internal.actor.machine.starting.Checkpoints;
+import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.snapshot.OfferedView;
+import org.raftactors.snapshot.SnapshotPostponed;
+import org.raftactors.snapshot.SnapshotTaker;
+
+/** Makes the views for snapshots, and takes them back. Belongs to the {@link StateMachineHost}. */
+final class HostViews {
+
+  /** The answer while the log must keep a split. */
+  static final SnapshotTaker.Command HELD =
+      new SnapshotTaker.NotTaken(
+          new SnapshotPostponed("a partition that it has split off is not settled yet"));
+
+  /** The answer while a replay has not reached its {@code ReplayCheck}. */
+  static final SnapshotTaker.Command UNCHECKED =
+      new SnapshotTaker.NotTaken(new SnapshotPostponed("it is still replaying its log"));
+
+  private final Tenancy tenancy;
+  private final SnapshotSource source;
+  private final UnansweredRequests.Progress progress;
+  private @Nullable OfferedView offered;
+
+  HostViews(Tenancy tenancy, SnapshotSource source, UnansweredRequests.Progress progress) {
+    this.tenancy = tenancy;
+    this.source = source;
+    this.progress = progress;
+  }
+
+  /**
+   * Answers the taker. The label is taken with the view: nothing is applied between the two.
+   *
+   * @param machine null while there is no state to write
+   * @param anyway true to make a view even if nothing was applied since the last one
+   */
+  SnapshotTaker.Command take(
+      @Nullable StateMachine<?, ?, ?> machine,
+      HostedState hosted,
+      LogPosition position,
+      boolean anyway) {
+    boolean wanted = source.wantsView() || (anyway && position.index() > 0);
+    if (machine == null || !wanted) {
+      source.foundUnchanged();
+      return new SnapshotTaker.NothingNew(machine == null ? LogPosition.ZERO : position);
+    }
+    progress.otherCall(true);
+    try {
+      Checkpoints.renew(tenancy, hosted, position);
+      OfferedView view = new OfferedView(hosted.addTo(tenancy.view(machine)));
+      offered = view;
+      return new SnapshotTaker.Taken(source.label(position), view);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
+      return new SnapshotTaker.NotTaken(e); // the state is as good as before
+    } finally {
+      progress.otherCall(false);
+    }
+  }
+
+  /** Closes a view that still waits to be written. */
+  void withdraw() {
+    if (offered != null) {
+      offered.withdraw();
+    }
+  }
+
+  /** Also ends one that is being written. {@return completed on any thread, when none is open} */
+  CompletionStage<@Nullable Void> revoke() {
+    withdraw();
+    return tenancy.withoutView();
+  }
+}

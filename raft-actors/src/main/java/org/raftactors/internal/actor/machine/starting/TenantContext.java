@@ -1,0 +1,72 @@
+package org.raftactors.internal.actor.machine.starting;
+
+import org.raftactors.Codec;
+import org.raftactors.KeySpace;
+import org.raftactors.ReplicaLookup;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.ResultStore;
+import org.raftactors.StorageFailure;
+import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.Tenancy;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.format.Feature;
+
+/** The context that the factory gets from one incarnation of a replica. */
+record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)
+    implements Post.Context {
+
+  /** Makes the context for a temporary instance, or for deleting the storage. */
+  TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
+    this(blueprint, tenancy, false);
+  }
+
+  @Override
+  public void keepResultsIn(ResultStore results) {
+    if (isForOwnInstance) {
+      tenancy.keepResultsIn(results);
+    }
+  }
+
+  @Override
+  public Codec<?> commands() {
+    return blueprint.codecs().command();
+  }
+
+  @Override
+  public boolean allowsCalls() {
+    ReplicaLookup lookup = blueprint.environment().lookup();
+    return lookup.node().isPresent() ? lookup.allows(Feature.CALLS) : tenancy.peersReadCalls();
+  }
+
+  @Override
+  public void attach(Post post, Recorder recorder) {
+    if (isForOwnInstance) {
+      tenancy.attach(post, recorder);
+    }
+  }
+
+  @Override
+  public ReplicaSpec spec() {
+    return blueprint.spec();
+  }
+
+  @Override
+  public KeySpace keySpace() {
+    return blueprint.environment().lookup().keySpace();
+  }
+
+  @Override
+  public void restart(Throwable cause) {
+    tenancy.storageFailed(
+        cause instanceof StorageFailure failure
+            ? failure
+            : new StorageFailure(
+                "the storage of its state machine asks for a restart: " + cause, cause));
+  }
+
+  @Override
+  public String toString() {
+    return "context of " + blueprint.label();
+  }
+}

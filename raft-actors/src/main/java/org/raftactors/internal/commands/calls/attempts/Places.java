@@ -1,0 +1,108 @@
+package org.raftactors.internal.commands.calls.attempts;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The places of one kind of call on a node. Retries leave a quarter to the first attempts of
+ * healthy keys. A key gets a place only while it holds fewer than are free for its attempt.
+ *
+ * <p>A failed attempt keeps its place for another second, which bounds the attempts that a dead
+ * provider gets. Each success frees one such place early, so that occasional failures do not slow a
+ * provider that works. Belongs to a {@link CallSchedule}.
+ */
+final class Places {
+
+  private static final long REST_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The requests of a kind's running attempts take one of so many parts of the heap. */
+  private static final int PARTS_OF_HEAP = 32;
+
+  /** The places of one attempt. A large request takes several. */
+  private record Share(String key, int places, boolean isRetry) {}
+
+  private record Rest(Share share, long until) {}
+
+  private final int size;
+  private final long bytesOfPlace;
+  private final Map<Job, Share> running = new LinkedHashMap<>();
+  private final Map<String, Integer> byKey = new HashMap<>();
+  private final ArrayDeque<Rest> restsOfFirsts = new ArrayDeque<>(0);
+  private final ArrayDeque<Rest> restsOfRetries = new ArrayDeque<>(0);
+  private int taken;
+  private int takenByRetries;
+
+  Places(int size, long heapBytes) {
+    this.size = size;
+    this.bytesOfPlace = Math.max(1, heapBytes / PARTS_OF_HEAP / Math.max(1, size));
+  }
+
+  Set<Job> running() {
+    return running.keySet();
+  }
+
+  int heldBy(String key) {
+    return byKey.getOrDefault(key, 0);
+  }
+
+  int freeForFirsts() {
+    return size - taken;
+  }
+
+  int freeForRetries() {
+    return Math.min(size - taken, Math.max(1, 3 * size / 4) - takenByRetries);
+  }
+
+  /** A large request may take more places than are free, so that small ones cannot pass it. */
+  void take(Job job, boolean isRetry) {
+    Share share = new Share(job.call.key(), 1 + (int) (job.bytes() / bytesOfPlace), isRetry);
+    running.put(job, share);
+    job.queue.running++;
+    add(share, share.places());
+  }
+
+  private void add(Share share, int places) {
+    taken += places;
+    takenByRetries += share.isRetry() ? places : 0;
+    byKey.merge(share.key(), places, (held, more) -> held + more == 0 ? null : held + more);
+  }
+
+  private void free(Share share) {
+    add(share, -share.places());
+  }
+
+  /** Returns false if the job has left its place before. */
+  boolean leave(Job job, boolean hasFailed, long now) {
+    Share share = running.remove(job);
+    if (share == null) {
+      return false;
+    }
+    job.queue.running--;
+    ArrayDeque<Rest> rests = share.isRetry() ? restsOfRetries : restsOfFirsts;
+    if (hasFailed) {
+      rests.add(new Rest(share, now + REST_NANOS));
+    } else {
+      free(share);
+      if (!rests.isEmpty()) {
+        free(rests.remove().share());
+      }
+    }
+    return true;
+  }
+
+  /** Ends the rests that are over, and returns the time at which the next one ends. */
+  long endRests(long now) {
+    return Math.min(endRests(restsOfFirsts, now), endRests(restsOfRetries, now));
+  }
+
+  private long endRests(ArrayDeque<Rest> rests, long now) {
+    while (!rests.isEmpty() && rests.element().until() <= now) {
+      free(rests.remove().share());
+    }
+    return rests.isEmpty() ? Long.MAX_VALUE : rests.element().until();
+  }
+}

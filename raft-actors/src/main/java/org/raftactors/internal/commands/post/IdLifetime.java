@@ -1,0 +1,98 @@
+package org.raftactors.internal.commands.post;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.StoredIds;
+import org.raftactors.core.log.Payload;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the time for which callers want their request ids kept with this process's own setting.
+ * Only leaders ask, before the log, so applying an entry depends on no setting. Nothing is durable.
+ * Thread-safe.
+ */
+public final class IdLifetime implements Extension {
+
+  public static final String SETTING = "raft-actors.node.client.exactly-once.id-time-to-live";
+
+  private static final Duration REPORTED_FOR = Duration.ofMinutes(10);
+
+  private static final ExtensionId<IdLifetime> ID =
+      new ExtensionId<>() {
+        @Override
+        public IdLifetime createExtension(ActorSystem<?> system) {
+          return new IdLifetime(system);
+        }
+      };
+
+  private record Shorter(long millis, long atNanos) {}
+
+  private final ProcessEnvironment process;
+  private final long ownMillis;
+  private volatile @Nullable Shorter latest;
+
+  private IdLifetime(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    // The module that defines the setting may be absent.
+    long millis = config.hasPath(SETTING) ? config.getDuration(SETTING).toMillis() : 0;
+    this.ownMillis = Math.min(millis, HostedEntry.MAX_DURATION_MILLIS);
+    this.process = ProcessEnvironment.of(system);
+  }
+
+  public static IdLifetime get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns a request whose id will be a row, with at least this process's time to live. */
+  public Payload prolong(Payload request, HostedEntry.Once once) {
+    if (once.ttlMillis() >= ownMillis) {
+      return request;
+    }
+    Envelope read = Envelope.decode(request);
+    var longer =
+        new HostedEntry.Once(
+            once.position(), once.id(), once.fingerprint(), ownMillis, once.body());
+    return Payload.of(Envelope.encode(longer, read.owner(), read.renews()));
+  }
+
+  /**
+   * Reports a request whose id or outcome will leave the heap early. It keeps its time, because a
+   * longer time could fill the table and so stop a caller that works today.
+   */
+  public void noteOnHeap(HostedEntry request) {
+    long millis = ownMillis;
+    if (request instanceof HostedEntry.Once once && StoredIds.covers(once)) {
+      millis = once.ttlMillis();
+    } else if (request instanceof HostedEntry.Prepare ticket) {
+      millis = ticket.keepMillis();
+    }
+    if (millis < ownMillis) {
+      boolean isNews = recent().isEmpty();
+      latest = new Shorter(millis, process.nanoTime());
+      if (isNews) {
+        problem().ifPresent(LoggerFactory.getLogger(IdLifetime.class)::warn);
+      }
+    }
+  }
+
+  /** Describes the latest caller with a shorter time, unless that was long ago. */
+  public Optional<String> problem() {
+    String text =
+        "%s is %d s at the leader, but a caller has its request ids or tickets kept for only %d s,"
+            + " so a later retry can be applied again";
+    return recent().map(it -> text.formatted(SETTING, ownMillis / 1000, it.millis() / 1000));
+  }
+
+  private Optional<Shorter> recent() {
+    return Optional.ofNullable(latest)
+        .filter(it -> process.nanoTime() - it.atNanos() < REPORTED_FOR.toNanos());
+  }
+}

@@ -1,0 +1,16 @@
+package org.raftactors.internal.support.pekko;
+
+import org.apache.pekko.actor.ActorCell;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+
+/** Looks into an actor's own mailbox, which Pekko's API does not offer. */
+public final class Mailboxes {
+
+  private Mailboxes() {}
+
+  /** Tells whether no message waits for the calling actor. */
+  public static boolean isEmpty(ActorContext<?> context) {
+    return Adapter.toClassic(context) instanceof ActorCell cell && !cell.hasMessages();
+  }
+}

@@ -1,0 +1,127 @@
+package org.raftactors.internal.support.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds values in the section {@code raft-actors} that are valid but probably do not mean what
+ * their author intended. They are accepted with a warning, since released programs may rely on
+ * them. The default of a setting shows which kind of value it takes.
+ *
+ * <p>Such values are a duration without a unit, which means milliseconds, a fraction where a whole
+ * number is expected, and a directory that begins with a tilde or a quotation mark.
+ */
+final class SettingValues {
+
+  private static final String ROOT = "raft-actors";
+
+  /** The store can be used without this module, so it checks its own settings. */
+  private static final String OF_THE_STORE = "raft-actors.persistence.rocksdb.store.";
+
+  /** The durations whose default is a word, such as auto. */
+  private static final Set<String> OTHER_DURATIONS =
+      Set.of(
+          "raft-actors.node.founding-delay",
+          "raft-actors.node.exit-grace",
+          "raft-actors.node.client.linger");
+
+  private static final Pattern DURATION =
+      Pattern.compile("[0-9.]+ ?(ns|us|ms|s|m|h|d)|[0-9.]+ [a-z]*(second|minute|hour|day)s?");
+  private static final Pattern WITHOUT_UNIT = Pattern.compile("[0-9.]*[1-9][0-9.]*");
+  private static final Pattern WHOLE = Pattern.compile("[0-9]+");
+
+  /** Matches 4.5, and 1.000, in which the point may be meant to group digits; but not 4.0. */
+  private static final Pattern FRACTION = Pattern.compile("[0-9]+\\.([0-9]*[1-9][0-9]*|000)");
+
+  private static final Pattern UNEXPANDED = Pattern.compile("(?s)[~'\u2018\u201c\u201e].*");
+
+  private SettingValues() {}
+
+  /**
+   * Describes each doubtful value.
+   *
+   * @param reference the defaults of all settings
+   */
+  static List<String> doubts(Config config, Config reference) {
+    Map<String, String> byPath = new TreeMap<>();
+    compare(List.of(ROOT), config.root().get(ROOT), reference.root().get(ROOT), byPath);
+    List<String> doubts = new ArrayList<>(byPath.values());
+    wideNames(config.root()).stream().distinct().forEach(doubts::add);
+    return doubts;
+  }
+
+  /** Goes by the keys, since parsing each path and hashing each section would slow down a start. */
+  private static void compare(
+      List<String> keys,
+      @Nullable ConfigValue value,
+      @Nullable ConfigValue byDefault,
+      Map<String, String> doubts) {
+    if (value instanceof ConfigObject section && byDefault instanceof ConfigObject defaults) {
+      for (String key : defaults.keySet()) {
+        List<String> inner = new ArrayList<>(keys);
+        inner.add(key);
+        compare(inner, section.get(key), defaults.get(key), doubts);
+      }
+    } else if (value != null && byDefault != null && isText(value) && isText(byDefault)) {
+      String given = text(value).strip();
+      String usual = text(byDefault);
+      if (!given.equals(usual)) {
+        String path = ConfigUtil.joinPath(keys);
+        String doubt = path.startsWith(OF_THE_STORE) ? "" : doubt(path, given, usual);
+        if (!doubt.isEmpty()) {
+          doubts.put(path, path + " = " + given + " " + doubt + placeOf(value));
+        }
+      }
+    }
+  }
+
+  /** Returns a number as it was written. */
+  private static String text(ConfigValue value) {
+    return value.atKey("value").getString("value");
+  }
+
+  /** Names the file and line of a value, as the end of a warning. */
+  static String placeOf(ConfigValue value) {
+    return " (" + value.origin().description() + ")";
+  }
+
+  private static String doubt(String path, String given, String byDefault) {
+    boolean isDuration = DURATION.matcher(byDefault).matches() || OTHER_DURATIONS.contains(path);
+    if (isDuration && WITHOUT_UNIT.matcher(given).matches()) {
+      return "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d";
+    } else if (WHOLE.matcher(byDefault).matches() && FRACTION.matcher(given).matches()) {
+      return "must be a whole number, so everything after the point is ignored";
+    } else if (path.endsWith("directory") && UNEXPANDED.matcher(given).matches()) {
+      return "names a directory that begins with this very character, below the working directory:"
+          + " write the full path in straight double quotes";
+    }
+    return "";
+  }
+
+  /** The parser reads UTF-16 as names with a NUL character between their letters. */
+  private static List<String> wideNames(ConfigObject root) {
+    return root.keySet().stream()
+        .filter(key -> key.indexOf('\0') >= 0)
+        .map(
+            key ->
+                "The configuration has text in UTF-16, whose settings have no effect (%s): save the file as UTF-8"
+                    .formatted(Objects.requireNonNull(root.get(key)).origin().description()))
+        .toList();
+  }
+
+  private static boolean isText(ConfigValue value) {
+    return value.valueType() == ConfigValueType.STRING
+        || value.valueType() == ConfigValueType.NUMBER;
+  }
+}

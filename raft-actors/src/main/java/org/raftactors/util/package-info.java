@@ -1,7 +1,0 @@
-/** Small classes that know nothing about Raft, and that several packages use. */
-@InternalApi
-@NullMarked
-package org.raftactors.util;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,142 @@
+package org.raftactors.internal.actor.machine.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.PlainCodecs.TEXT;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.raftactors.ProposeHosted;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.post.Trace;
+import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.support.tracing.TracedPayloads;
+import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
+
+/** What a trace adds to a message and to the log, and what it leaves unchanged. */
+class TracedRequestsTest {
+
+  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final Trace TRACE = new Trace(1, 2, 3, (byte) 1);
+  private static final Trace OTHER = new Trace(-4, -5, -6, (byte) 3);
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  @Test
+  void entry_hasEqualBytes_unlessItsCommandSendsAtLevelEight() {
+    assertThat(logged(node(true), "add", TRACE)).isEqualTo(logged(node(true), "add", null));
+    assertThat(logged(node(true), "throw", TRACE)).isEqualTo(logged(node(true), "throw", null));
+    byte[] untraced = logged(node(true), "send", null);
+    assertThat(logged(node(false), "send", TRACE)).isEqualTo(untraced);
+    assertThat(logged(new RecordingReplica(KIT.system()), "send", TRACE))
+        .as("a group that does not know its members' releases")
+        .isEqualTo(untraced);
+
+    assertThat(logged(node(true), "send", TRACE)).hasSize(untraced.length + 28);
+  }
+
+  @Test
+  void retry_isRecognized_withAnotherTraceOrNone() {
+    RecordingReplica leader = node(true);
+
+    for (Trace trace : Arrays.asList(TRACE, OTHER, null)) {
+      leader.apply(Payload.of(logged(leader, "add", trace)));
+    }
+
+    assertThat(leader.counter).isEqualTo(1);
+    assertThat(leader.log.subList(1, 3))
+        .map(entry -> Objects.requireNonNull(Recorded.of(entry)).verdict())
+        .hasOnlyElementsOfType(Verdict.Answered.class);
+  }
+
+  @Test
+  void streams_getTheChangesOfAnUntracedCommand() {
+    byte[] traced = sending(new Changes(true), TRACE);
+
+    assertThat(HexFormat.of().formatHex(traced))
+        .startsWith("7f19" + "0000000000000001" + "0000000000000002" + "0000000000000003" + "0100");
+    assertThat(Changes.traceOf(traced)).isEqualTo(TRACE);
+    assertThat(Changes.withoutCalls(traced)).isEqualTo(sending(new Changes(true), null));
+  }
+
+  @Test
+  void traces_areLeftOut_beforeTheyCouldMakeARecordTooLarge() {
+    Changes changes = new Changes(true);
+    int untraced = sending(changes, null).length;
+
+    int added =
+        IntStream.range(0, 20_000).map(i -> sending(changes, TRACE).length - untraced).sum();
+
+    assertThat(added).isEqualTo(changes.markBytes()).isLessThan(Changes.ROOM_FOR_MARKS / 8);
+    assertThat(Changes.traceOf(sending(new Changes(false), TRACE))).isNull();
+  }
+
+  @Test
+  void message_hasItsTracesBehindItsUnchangedBytesAndSurvivesTheirDamage() {
+    Letter letter = Letter.none("a", "b").followedBy(1, new byte[] {7});
+    ProposeHosted plain = delivery(letter, letter, letter);
+    ProposeHosted traced = delivery(letter.traced(TRACE), letter, letter.traced(OTHER));
+    var serialization = SerializationExtension.get(KIT.system());
+    var serializer = serialization.findSerializerFor(plain);
+    String manifest = Serializers.manifestFor(serializer, plain);
+    byte[] bytes = serialization.serialize(traced).get();
+
+    assertThat(bytes).startsWith(serialization.serialize(plain).get());
+    var read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
+    Traces traces = TracedPayloads.tracesOf(((ProposeHosted) read).requests(), 0);
+    assertThat(IntStream.range(0, 3).mapToObj(traces::at)).containsExactly(TRACE, null, OTHER);
+
+    bytes[bytes.length - 10]++;
+    read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
+    assertThat(TracedPayloads.bytesOfTraces(((ProposeHosted) read).requests())).isZero();
+  }
+
+  private static ProposeHosted delivery(Letter... letters) {
+    return message(new HostedEntry.Plain(0, Body.carrying(Packet.Kind.DELIVER, List.of(letters))));
+  }
+
+  private static ProposeHosted message(HostedEntry entry) {
+    List<Payload> requests =
+        TracedPayloads.of(List.of(Payload.of(entry.encode())), only -> Traces.of(entry.body()));
+    return new ProposeHosted(1, requests, KIT.system().deadLetters());
+  }
+
+  private static byte[] sending(Changes changes, @Nullable Trace trace) {
+    changes.add(Changes.Kind.SEND, new byte[] {1}, new byte[] {2}, new byte[] {3});
+    return changes.endCommand(trace);
+  }
+
+  private static RecordingReplica node(boolean hasLevelEight) {
+    RecordingReplica leader = new RecordingReplica(KIT.system());
+    leader.isOfNode = true;
+    leader.hasLevelEight = hasLevelEight;
+    return leader;
+  }
+
+  private static byte[] logged(RecordingReplica leader, String command, @Nullable Trace trace) {
+    Body body = Body.of(Command.of(TEXT.encode(command)).traced(trace));
+    ProposeHosted message = message(new HostedEntry.Once(0, new Id(1, 2), 3, 60_000, body));
+    leader.waiter = new HostedRequest(message, 0, null);
+    return leader.evaluate(message.requests()).get(0).toArray();
+  }
+}

@@ -1,0 +1,168 @@
+package org.raftactors.internal.commands.calls.attempts;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.internal.commands.calls.attempts.Charges.CHARGE;
+import static org.raftactors.internal.commands.calls.attempts.Charges.hang;
+import static org.raftactors.internal.commands.calls.attempts.Charges.refuse;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.internal.commands.calls.attempts.Charges.Try;
+
+/** A key whose calls hang or fail holds up only itself. */
+class KeyTurnsTest {
+
+  private final Charges node = new Charges();
+  private final VirtualCalls time = node.time;
+  private final FakePartition partition = node.partition(1);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void healthyKeys_areAttemptedAtOnce_whileABusyKeyHangsOrFails(boolean hangs) {
+    node.provider =
+        key -> !key.equals("bad") ? completedFuture(key) : hangs ? hang(key) : refuse(key);
+    partition.lead().callsOfOneKey(CHARGE, "bad", 5_000);
+    for (int i = 1; i <= 150; i++) {
+      partition.call(CHARGE, "bad");
+      time.pass(1);
+      partition.call(CHARGE, "good" + i);
+      time.pass(Duration.ofMillis(5));
+      assertThat(partition.outcomes).hasSize(i);
+    }
+    assertThat(node.status().running()).isEqualTo(hangs ? 6 : 0);
+  }
+
+  @Test
+  void markedKeys_leaveAQuarterOfThePlaces_untilTheySucceed() {
+    node.provider = Charges::refuse;
+    partition.lead();
+    var failed = IntStream.range(0, 16).mapToObj(i -> partition.call(CHARGE, "k" + i)).toList();
+    time.pass(Duration.ofMillis(5));
+    failed.forEach(partition::cancel);
+    time.pass(2);
+
+    node.provider = key -> time.answerIn(1_000, key);
+    for (int expected : List.of(12, 16)) {
+      partition.calls(CHARGE, "k", 16);
+      time.pass(Duration.ofMillis(5));
+      assertThat(node.status().running()).isEqualTo(expected);
+      time.pass(3);
+    }
+  }
+
+  @Test
+  void waitingCallsOfAKey_becomeRetries_whenItFails() {
+    node.provider = key -> key.startsWith("bad") ? hang(key) : completedFuture(key);
+    partition.lead();
+    IntStream.range(0, 16).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 20));
+    time.pass(35);
+
+    assertThat(node.status().running()).isEqualTo(12);
+  }
+
+  @Test
+  void busyKey_leavesRoomInTheLine_forTheNewCallsOfOthers() {
+    node.provider = key -> key.equals("good") ? completedFuture(key) : hang(key);
+    partition.calls(CHARGE, "old", 100);
+    partition.lead();
+    time.pass(5);
+    partition.callsOfOneKey(CHARGE, "busy", 1_100);
+    time.pass(1);
+    partition.callsOfOneKey(CHARGE, "busy", 10);
+
+    partition.call(CHARGE, "good");
+    time.pass(1);
+
+    assertThat(partition.outcomes).containsExactly("good");
+  }
+
+  @Test
+  void oldCalls_areFoundBehindKeysWithThousandsThatHang() {
+    node.provider = key -> key.startsWith("bad") ? hang(key) : completedFuture(key);
+    partition.callsOfOneKey(CHARGE, "bad", 5_000);
+    partition.calls(CHARGE, "good", 200);
+    time.pass(3_600);
+    partition.lead();
+    time.pass(6);
+
+    assertThat(partition.outcomes).hasSize(200);
+    assertThat(partition.requestsRead).isLessThan(400);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void retriesOfHealthyKeys_goOn_whileSeveralKeysHang(int hanging) {
+    node.provider = key -> key.startsWith("bad") ? hang(key) : refuse(key);
+    partition.lead();
+    IntStream.range(0, hanging).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 200));
+    time.pass(100);
+    partition.calls(CHARGE, "good", 8);
+    time.pass(5);
+
+    node.provider = key -> key.startsWith("bad") ? hang(key) : time.answerIn(100, key);
+    time.pass(10);
+
+    assertThat(partition.outcomes).hasSize(8);
+  }
+
+  @Test
+  void backlogOfOneKey_costsARetryFewRowsAndDrainsThroughItsShare() {
+    node.provider = Charges::refuse;
+    partition.callsOfOneKey(CHARGE, "k", 10_000);
+    time.pass(230);
+    partition.lead();
+    time.pass(10);
+    node.tries.clear();
+    partition.rowsRead = 0;
+    time.pass(300);
+    assertThat(node.tries).hasSizeBetween(6 * 299, 6 * 301);
+    assertThat(node.tries.stream().map(Try::id).distinct().count()).isEqualTo(node.tries.size());
+    assertThat(partition.rowsRead / node.tries.size()).isLessThan(5);
+
+    node.provider = key -> time.answerIn(10, key);
+    time.pass(10_000 / (6 * 100) + 6);
+    assertThat(partition.pending()).isZero();
+  }
+
+  @Test
+  void failingCallsOfAKey_areEachTriedOnceInAPass() {
+    node.provider = Charges::refuse;
+    IntStream.range(0, 4).forEach(i -> partition.callsOfOneKey(CHARGE, "k" + i, 9));
+    time.pass(3_600);
+    partition.lead();
+    time.pass(9);
+
+    assertThat(node.tries).map(Try::id).hasSize(36).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void hopelessCallsOfAKey_doNotHideItsOthersFromEachNewLeader() {
+    node.provider = Charges::refuse;
+    partition.callsOfOneKey(CHARGE, "k", 100);
+    time.pass(3_600);
+    for (int i = 0; i < 60; i++) {
+      partition.lead();
+      time.pass(6);
+    }
+
+    assertThat(node.tries.stream().map(Try::id).distinct()).hasSize(100);
+  }
+
+  @Test
+  void backlogOfManyKeysWithManyCalls_isAttemptedOnce() {
+    for (int i = 0; i < 5; i++) {
+      partition.calls(CHARGE, "k", 1_500);
+      time.pass(100);
+    }
+    partition.lead();
+    time.pass(6);
+
+    assertThat(partition.pending()).isZero();
+    assertThat(node.tries).hasSize(7_500);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.internal.network.remoting;
+
+import org.jspecify.annotations.NullMarked;

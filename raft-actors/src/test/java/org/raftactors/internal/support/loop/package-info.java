@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.internal.support.loop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package org.raftactors.internal.support.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingNamesTest {
+
+  private static Config with(String text) {
+    return ConfigFactory.load(ConfigFactory.parseString(text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nodes.partitions, raft-actors.nodes is no setting",
+    "snapshot.max-concurrent-writes, raft-actors.snapshot is no setting",
+    "snapshots.max-concurent-writes, raft-actors.snapshots.max-concurent-writes is no setting",
+    "starts.max-concurent, the settings of raft-actors.starts are max-concurrent",
+    "log-archiv.directory, raft-actors.log-archiv is no setting",
+    "backups.directory, raft-actors.backups is no setting",
+    "tails.memry, raft-actors.tails.memry",
+    "replication-link.prt, raft-actors.replication-link.prt"
+  })
+  void unknownName_isReported(String name, String message) {
+    assertThat(SettingNames.warnings(with("raft-actors." + name + " = 3")))
+        .singleElement()
+        .asString()
+        .contains(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft-actor", "raftActors", "raft_actors", "raft.actors", "ratf-actors"})
+  void misspelledPrefix_isReported(String prefix) {
+    assertThat(SettingNames.warnings(with(prefix + ".tails.memory = 1 MiB")))
+        .singleElement()
+        .asString()
+        .contains(prefix + " is no setting", "begin with raft-actors");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "raft-actors.tails.memory = 1 MiB",
+        "raft-actors.mine { type = Dispatcher, executor = fork-join-executor }",
+        "raft-actors.journal-of-mine { class = some.Journal, anything = 1 }",
+        "raft-actors.second-store { directory = /data }, my.store = raft-actors.second-store",
+        "raft-actors { mine.blocking.throughput = 1 }, my.dispatcher = raft-actors.mine.blocking",
+        "raft-actors.old = null",
+        "my.raft-actors.tails.memory = 1 MiB, raft-actors = ${my.raft-actors}",
+        "raft-actor.of-mine = 1, reactors.tails.a = 1, my.raft-actors.tails.a = 1"
+      })
+  void applicationSettings_areAccepted(String text) {
+    assertThat(SettingNames.warnings(with(text))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pekko { raft-actors.tails.memory = 1 MiB }",
+        "pekko.remote.artery { raft-actors { tails.memory = 1 MiB } }",
+        "\"raft-actors.tails.memory\" = 1 MiB",
+        "\"raft-actors.tails\" { memory = 1 MiB }"
+      })
+  void misplacedSetting_isReported(String text) {
+    assertThat(SettingNames.warnings(with(text)))
+        .singleElement()
+        .asString()
+        .contains("does not set raft-actors.tails.memory");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\r", "\n", "\r\n"})
+  void lineEnds_areReported_ifTheyHideSettings(String end, @TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("my node.conf");
+    Files.writeString(file, "a = 1 # remark" + end + "  raft-actors.tails.memory = 1 MiB" + end);
+    Config parsed = ConfigFactory.parseFile(file.toFile());
+
+    for (Config own :
+        List.of(parsed, ConfigFactory.parseMap(Map.of("config.file", file.toString())))) {
+      assertThat(SettingNames.warnings(ConfigFactory.load(own)))
+          .hasSize(parsed.hasPath("raft-actors") ? 0 : 1)
+          .allMatch(
+              text -> text.startsWith(file + " has lines that end in a bare carriage return"));
+    }
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.link;
-
-import org.jspecify.annotations.NullMarked;

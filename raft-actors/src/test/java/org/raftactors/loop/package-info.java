@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.loop;
-
-import org.jspecify.annotations.NullMarked;

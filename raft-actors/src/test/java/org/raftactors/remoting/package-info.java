@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.remoting;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package org.raftactors.cluster.bootstrap;
-
-/** Data that nodes send each other or store about themselves: written as CBOR. */
-public interface NodeMessage {}

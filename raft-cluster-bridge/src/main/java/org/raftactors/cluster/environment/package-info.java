@@ -1,7 +1,0 @@
-/** What a node takes from its surroundings, and a simulation replaces. Not part of the API. */
-@InternalApi
-@NullMarked
-package org.raftactors.cluster.environment;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/** The directory of a node that does not run, read and checked without changing it. */
-@InternalApi
-@NullMarked
-package org.raftactors.cluster.inspect;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

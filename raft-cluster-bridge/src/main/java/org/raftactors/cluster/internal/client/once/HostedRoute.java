@@ -1,0 +1,266 @@
+package org.raftactors.cluster.internal.client.once;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionStatus;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.internal.client.routing.BatchReplies;
+import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
+import org.raftactors.cluster.internal.client.routing.LeaderListener;
+import org.raftactors.cluster.internal.client.routing.LeaderSearch;
+import org.raftactors.cluster.internal.client.routing.Owner;
+import org.raftactors.cluster.internal.client.routing.PipelineTimer;
+import org.raftactors.cluster.internal.client.routing.Rejections;
+import org.raftactors.cluster.internal.client.routing.WriteLink;
+import org.raftactors.cluster.internal.client.routing.WriteWay;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Request;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
+
+/**
+ * One sender's way to one {@link Owner}: gives a {@link HostedPipeline} its messages and its timer.
+ * Guarded by the sender's lock. Without open calls it does no work.
+ */
+final class HostedRoute implements HostedEffects, WriteLink.Waiter {
+  final Owner owner;
+  final HostedCalls calls;
+
+  private final ClientEnvironment environment;
+  private final BiFunction<HostedRoute, Runnable, Runnable> step;
+  private final HostedPipeline pipeline;
+  private final PipelineTimer timer;
+  private final LeaderSearch search;
+  private final LeaderListener listener;
+  private final WriteWay transport;
+  private MappedPartition partition;
+  private @Nullable Address way;
+  private long usedAt;
+  private boolean flushAsked;
+
+  /**
+   * Makes one that has sent nothing.
+   *
+   * @param step runs an input under the sender's lock, and returns the completions
+   */
+  HostedRoute(
+      ClientEnvironment environment,
+      MappedPartition partition,
+      Owner owner,
+      HostedCalls calls,
+      BiFunction<HostedRoute, Runnable, Runnable> step) {
+    this.environment = environment;
+    this.partition = partition;
+    this.owner = owner;
+    this.calls = calls;
+    this.step = step;
+    this.timer = new PipelineTimer(environment, () -> step.apply(this, this::ring));
+    this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
+    this.listener =
+        new LeaderListener(
+            environment, partition.id(), news -> step.apply(this, () -> elected(news)));
+    this.transport = new WriteWay(environment, partition.id());
+    this.pipeline =
+        new HostedPipeline(
+            environment.settings(), environment.maxBatchBytes(), environment.random(), calls, this);
+  }
+
+  /**
+   * Sends a call at once if it is alone, else with those that come until a thread is free. If a
+   * callback blocks after its call, the answer or the timer of an earlier call sends that call.
+   */
+  void add(HostedCall call, Request<HostedCall> request, long now) {
+    boolean alone = calls.isEmpty();
+    usedAt = now;
+    pipeline.add(call, request, now);
+    if (alone) {
+      advance();
+    } else if (!flushAsked) {
+      flushAsked = true;
+      environment.inbox().putAfterCallbacks(() -> step.apply(this, this::flush));
+    }
+  }
+
+  private void flush() {
+    flushAsked = false;
+    advance();
+  }
+
+  /** Notes that its calls come from the former owner of their keys. */
+  void inherited(long now) {
+    pipeline.inherited(now);
+  }
+
+  /** Takes out all open requests, and waits for no answer any more. */
+  List<Request<HostedCall>> handOver() {
+    List<Request<HostedCall>> open = calls.handOver();
+    advance();
+    return open;
+  }
+
+  /** Time of the last call. */
+  long usedAt() {
+    return usedAt;
+  }
+
+  /** The lane; null if the sender is no session. */
+  @Nullable Lane<HostedCall> lane() {
+    return calls.channel() instanceof Lane<HostedCall> lane ? lane : null;
+  }
+
+  /** Asks once that the lane be forgotten. If that is lost, the lane expires. */
+  void closeLane() {
+    Lane<HostedCall> lane = lane();
+    LaneId id = lane == null ? null : lane.id();
+    if (id != null) {
+      List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, to)));
+    }
+  }
+
+  private ProposeHosted message(long id, List<Payload> entries, ActorRef<?> replica) {
+    return new ProposeHosted(
+        id,
+        entries,
+        environment.replies().actorFor(replica),
+        owner.fence(environment.routes().map()));
+  }
+
+  void advance() {
+    pipeline.advance(environment.now());
+    armTimer();
+  }
+
+  private void armTimer() {
+    listener.listen(!calls.isEmpty());
+    timer.arm(pipeline.nextDeadline());
+  }
+
+  private void ring() {
+    timer.rang();
+    advance();
+  }
+
+  private void later(Runnable input) {
+    environment.inbox().put(() -> step.apply(this, input));
+  }
+
+  @Override
+  public void send(HostedBatch batch, List<Payload> entries) {
+    ActorRef<RaftPartition.Command> replica = replica(batch.to).orElse(null);
+    if (replica == null) {
+      ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
+      answered(batch, 0, Collections.nCopies(entries.size(), no));
+      return;
+    }
+    BatchReplies replies = environment.replies();
+    batch.id =
+        replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
+    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt), replica);
+    // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
+    // way.
+    if (pipeline.messagesInFlight() == 1
+        || !replica.path().address().equals(way)
+        || !transport.mayFollow(WriteWay.bytesOf(entries))) {
+      way = replica.path().address();
+      transport.choose(batch.to, replica, entries);
+    }
+    batch.sent = transport.send(replica, message, entries);
+  }
+
+  @Override
+  public boolean hasRoom(ReplicaId to) {
+    return environment.links().hasRoom(replica(to).orElse(null), this);
+  }
+
+  @Override
+  public long timeWhenFull(ReplicaId to) {
+    return environment.links().timeWhenFull(replica(to).orElse(null));
+  }
+
+  @Override
+  public void wake(boolean isSilent) {
+    later(
+        () -> {
+          advance();
+          if (isSilent && pipeline.waitsOnlyForItsLink()) {
+            look(true);
+          }
+        });
+  }
+
+  private void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results) {
+    later(
+        () -> {
+          batch.sent.arrived().run();
+          pipeline.answered(batch, first, results, environment.now());
+          ReplicaId standIn = pipeline.takeStandIn();
+          if (standIn != null && !environment.routes().isHere(partition)) {
+            environment.standIns().served(partition.id(), standIn);
+          }
+          armTimer();
+        });
+  }
+
+  @Override
+  public void forget(HostedBatch batch) {
+    batch.sent.settled().run();
+    environment.replies().forget(batch.id);
+  }
+
+  @Override
+  public void look(boolean everywhere) {
+    // The nearest replica on another node may be the silent leader itself.
+    if (everywhere
+        || (pipeline.target().equals(nearest()) && !environment.routes().isHere(partition))) {
+      search.askAll();
+    } else {
+      search.ask(nearest());
+    }
+  }
+
+  private void elected(Elected news) {
+    pipeline.elected(news.leader(), news.term(), environment.now());
+    armTimer();
+  }
+
+  private void sawLeader(ReplicaId leader, PartitionStatus status) {
+    later(
+        () -> {
+          pipeline.sawLeader(leader, status.term(), environment.now());
+          armTimer();
+        });
+  }
+
+  @Override
+  public ReplicaId nearest() {
+    return environment.standIns().nearest(mapped());
+  }
+
+  @Override
+  public boolean isReshaping() {
+    return environment.isReshaping(partition.id());
+  }
+
+  private MappedPartition mapped() {
+    partition =
+        Objects.requireNonNullElse(environment.routes().map().partition(partition.id()), partition);
+    return partition;
+  }
+
+  private Optional<ActorRef<RaftPartition.Command>> replica(ReplicaId id) {
+    return environment.routes().forRequests(partition.id(), id);
+  }
+}

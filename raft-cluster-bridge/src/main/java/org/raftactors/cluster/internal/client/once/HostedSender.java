@@ -1,0 +1,341 @@
+package org.raftactors.cluster.internal.client.once;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.UnknownReason;
+import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
+import org.raftactors.cluster.internal.client.routing.Owner;
+import org.raftactors.cluster.internal.client.routing.Rejections;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.hosted.LaneId;
+import org.raftactors.core.hosted.client.Channel;
+import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Listener;
+import org.raftactors.core.hosted.client.Repeater;
+import org.raftactors.core.hosted.client.Request;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.monitoring.ThrottledLog;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings hosted calls to the partitions of their keys: those of one session, or all of a client
+ * that carry their own ids. Calls wait here, in their order, until the {@link HostedGate} is open.
+ * Everything is guarded by this object's lock; ends are handed out without it. Nothing is durable.
+ *
+ * <p>When the map has other owners, all their open requests move in one step and in their order. So
+ * those for one key are always in one route.
+ */
+public final class HostedSender {
+  private static final ThrottledLog LOG =
+      new ThrottledLog(LoggerFactory.getLogger(HostedSender.class));
+
+  /** Time between two looks at a closed gate. */
+  private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
+
+  private final ClientEnvironment environment;
+  private final LongConsumer traffic;
+  private final HostedGate gate;
+  private final boolean session;
+  private final Duration timeToLive;
+  private final List<HostedCall> held = new ArrayList<>();
+  private final Map<PartitionId, HostedRoute> routes = new HashMap<>();
+  private List<Runnable> completions = new ArrayList<>();
+
+  /** Null until the gate has opened. */
+  private @Nullable KeySpace keys;
+
+  /** The map that all routes fit. */
+  private ClusterMap map;
+
+  /** The least difference between the wall clock and the monotonic clock since the last leap. */
+  private long offsetMillis = Long.MAX_VALUE;
+
+  private long usedAt;
+  private boolean stopped;
+  private boolean closed;
+  private boolean renewing;
+  private volatile boolean expired;
+
+  public HostedSender(
+      ClientEnvironment environment,
+      LongConsumer traffic,
+      HostedGate gate,
+      boolean session,
+      Duration timeToLive) {
+    this.environment = environment;
+    this.traffic = traffic;
+    this.gate = gate;
+    this.map = environment.routes().map();
+    this.session = session;
+    this.timeToLive = timeToLive;
+  }
+
+  /** Lets this new session continue in new lanes instead of expiring. Returns this. */
+  public synchronized HostedSender renewing() {
+    renewing = true;
+    return this;
+  }
+
+  /** Tells whether a partition has answered that the session has expired. */
+  public boolean isExpired() {
+    return expired;
+  }
+
+  /** Takes no more calls, and gives up each lane once its calls have ended. */
+  public synchronized void close() {
+    closed = true;
+    dropIdleRoutes();
+  }
+
+  /** Ends all calls, and those that come later: the node stops. */
+  public void stop() {
+    step(() -> {
+          stopped = true;
+          endHeld(call -> true, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
+          for (HostedRoute route : routes.values()) {
+            route.calls.stop();
+            route.advance();
+          }
+        })
+        .run();
+  }
+
+  public void submit(HostedCall call) {
+    step(() -> {
+          if (expired) {
+            end(call, new HostedEnd.Expired());
+          } else if (stopped) {
+            end(call, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
+          } else if (closed) {
+            end(call, new HostedEnd.Unanswered(Rejections.of(RejectCause.SESSION_CLOSED)));
+          } else if (keys != null && held.isEmpty() && gate.isOpen()) {
+            route(call, keys);
+          } else {
+            held.add(call);
+            if (held.size() == 1) {
+              passGate();
+            }
+          }
+        })
+        .run();
+  }
+
+  private void passGate() {
+    if (stopped) {
+      return;
+    } else if (gate.isOpen()) {
+      KeySpace known = new KeySpace(environment.routes().map().initialPartitions());
+      keys = known;
+      followMap();
+      held.forEach(call -> route(call, known));
+      held.clear();
+      return;
+    }
+    gate.ask().ifPresent(text -> endHeld(call -> true, new HostedEnd.NotAllowed(text)));
+    long now = environment.now();
+    endHeld(
+        call -> call.deadline <= now,
+        new HostedEnd.Unanswered(
+            environment.routes().isStarted()
+                ? Rejections.LEVEL_NOT_RAISED
+                : Rejections.of(environment.routes().whyNotStarted())));
+    if (!held.isEmpty()) {
+      var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
+    }
+  }
+
+  private void endHeld(Predicate<HostedCall> which, HostedEnd end) {
+    held.stream().filter(which).forEach(call -> end(call, end));
+    held.removeIf(which);
+  }
+
+  private void route(HostedCall call, KeySpace known) {
+    long now = environment.now();
+    HostedEntry entry = call.entry.apply(known);
+    if (call.scope.partition() == null) {
+      traffic.accept(entry.position());
+    }
+    // The owner must not make a request too large whose first attempt may have been applied.
+    boolean owned =
+        gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
+    Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
+    boolean renews =
+        entry instanceof HostedEntry.Once && environment.routes().map().allows(Feature.ID_RENEWAL);
+    route(Request.of(call, entry, owner, renews), known, now);
+    usedAt = now;
+  }
+
+  private void route(Request<HostedCall> request, KeySpace known, long now) {
+    HostedCall call = Objects.requireNonNull(request.tag());
+    MappedPartition partition = call.scope.destination(request.position(), map);
+    if (partition == null) {
+      endWithoutPartition(request);
+      return;
+    }
+    HostedEnd.Apart apart = call.scope.apart(partition.id(), known, map);
+    if (apart != null) {
+      call.apart = apart;
+      request.withdraw();
+    }
+    HostedRoute route = routes.computeIfAbsent(partition.id(), id -> newRoute(partition));
+    Lane<HostedCall> lane = route.lane();
+    long life = timeToLive.toNanos();
+    // A session in use must not expire because one partition had nothing to do for it.
+    if (lane != null && (renewing || now - usedAt < life) && now - route.usedAt() >= life / 2) {
+      lane.renew();
+    }
+    route.add(call, request, now);
+  }
+
+  private void endWithoutPartition(Request<HostedCall> request) {
+    end(
+        Objects.requireNonNull(request.tag()),
+        new HostedEnd.Unanswered(
+            request.isInDoubt()
+                ? new ProposalResult.Unknown<>(UnknownReason.STOPPED)
+                : Rejections.withoutPartition(environment.routes())));
+  }
+
+  /** Looks at the map. Returns the ends that this brings. */
+  public Runnable follow() {
+    return step(() -> {});
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each change of the partitions makes a new table
+  private void followMap() {
+    ClusterMap present = environment.routes().map();
+    if (present.partitions() == map.partitions()) {
+      return;
+    }
+    boolean hasOtherKeys = present.initialPartitions() != map.initialPartitions();
+    map = present;
+    List<Request<HostedCall>> open = new ArrayList<>();
+    for (Iterator<HostedRoute> each = routes.values().iterator(); each.hasNext(); ) {
+      HostedRoute route = each.next();
+      if (!route.owner.isIn(map)) {
+        each.remove();
+        open.addAll(route.handOver());
+      }
+    }
+    if (hasOtherKeys && keys != null) {
+      // A named application was removed, and its positions mean nothing in the new key space.
+      keys = new KeySpace(map.initialPartitions());
+      open.forEach(this::endWithoutPartition);
+      return;
+    }
+    long now = environment.now();
+    open.forEach(request -> route(request, Objects.requireNonNull(keys), now));
+    if (!open.isEmpty()) {
+      routes.values().stream()
+          .filter(route -> route.usedAt() == now)
+          .forEach(route -> route.inherited(now));
+    }
+  }
+
+  private HostedRoute newRoute(MappedPartition partition) {
+    Function<Listener<HostedCall>, Channel<HostedCall>> channel =
+        session ? listener -> newLane(partition.id(), listener) : Repeater::new;
+    return new HostedRoute(
+        environment,
+        partition,
+        Owner.of(partition, map),
+        new HostedCalls(channel, this::end),
+        this::stepOf);
+  }
+
+  private Lane<HostedCall> newLane(PartitionId partition, Listener<HostedCall> listener) {
+    Lane<HostedCall> lane = new Lane<>(partition.value(), timeToLive.toMillis(), listener);
+    if (expired) {
+      lane.expire();
+    }
+    return renewing ? lane.renewing() : lane;
+  }
+
+  private Runnable stepOf(HostedRoute route, Runnable input) {
+    return step(
+        () -> {
+          input.run();
+          Lane<HostedCall> lane = route.lane();
+          if (lane != null && lane.isExpired() && !expired) {
+            expire(lane);
+          }
+          if ((closed || expired) && route.calls.isEmpty()) {
+            dropIdleRoutes();
+          }
+        });
+  }
+
+  private void expire(Lane<HostedCall> first) {
+    expired = true;
+    LaneId id = Objects.requireNonNull(first.id());
+    LOG.warn(
+        "the session that partition {} opened at index {} has expired: nothing of it arrived there"
+            + " for {} ms",
+        id.partition(),
+        id.index(),
+        timeToLive.toMillis());
+    routes.values().forEach(route -> Objects.requireNonNull(route.lane()).expire());
+  }
+
+  private void dropIdleRoutes() {
+    for (Iterator<HostedRoute> each = routes.values().iterator(); each.hasNext(); ) {
+      HostedRoute route = each.next();
+      if (route.calls.isEmpty() && !stopped) {
+        route.closeLane();
+        each.remove();
+      }
+    }
+  }
+
+  private void end(HostedCall call, HostedEnd end) {
+    completions.add(() -> call.receiver.accept(end));
+  }
+
+  /**
+   * Deadlines stand still while the machine is suspended, but the partitions forget ids meanwhile.
+   * Only the wall clock shows that. Unsent calls end too, because their callers may have retried at
+   * another node. A partition refuses the calls of an expired session itself.
+   */
+  private void followSuspension() {
+    long offset = environment.process().currentTimeMillis() - environment.now() / 1_000_000;
+    offsetMillis = Math.min(offsetMillis, offset);
+    if (!session && offset - offsetMillis >= timeToLive.toMillis() / 2) {
+      offsetMillis = offset;
+      endHeld(call -> true, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+      for (HostedRoute route : routes.values()) {
+        route.calls.expire(Long.MAX_VALUE);
+        route.advance();
+      }
+    }
+  }
+
+  /** Runs one input. Returns the ends that it brought, to be run without the lock. */
+  private synchronized Runnable step(Runnable input) {
+    followSuspension();
+    followMap();
+    input.run();
+    if (completions.isEmpty()) {
+      return () -> {};
+    }
+    List<Runnable> done = completions;
+    completions = new ArrayList<>();
+    return () -> done.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,91 @@
+package org.raftactors.cluster.internal.operations.archive;
+
+import java.nio.LongBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionId;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.commands.archive.LogEnd;
+
+/** Messages between the archiver and the nodes. They are sent only from format level 5 on. */
+public sealed interface ArchiveMessage {
+
+  /** A message that the agent of a node takes. */
+  sealed interface Request extends ArchiveMessage {}
+
+  /** The agent's own timer. It is never sent to another node. */
+  enum Tick implements Request {
+    INSTANCE
+  }
+
+  /** Asks a node to close its gate, for at most the given time. */
+  record Pause(long longestMillis, ActorRef<Paused> replyTo) implements Request {}
+
+  /** Names the node's pause, or {@link WriteGate#NO_PAUSE}. */
+  record Paused(long number) implements ArchiveMessage {}
+
+  /** Asks a node to open its gate, and whether the pause with this number has lasted. */
+  record Resume(long number, ActorRef<Ends> replyTo) implements Request {}
+
+  /**
+   * What the archiver tells all nodes after each round, and after each failure of the store.
+   *
+   * @param segment the name of the newest segment; empty if there is none
+   * @param pointMillis the time of the newest restore point; 0 if there is none
+   * @param pointAgeMillis the age of that point by the archiver's clocks
+   * @param obstacle why the last round gave no point; empty if it gave one
+   * @param overdue describes a newest point that is lost, an overdue base, failing audits or
+   *     prunings, or an archive that is ahead of the cluster; otherwise empty
+   * @param gap describes a loss within the last day; empty if there was none
+   */
+  record News(
+      long term,
+      String segment,
+      long pointMillis,
+      long pointAgeMillis,
+      String obstacle,
+      String overdue,
+      String gap)
+      implements Request {}
+
+  /**
+   * Asks for a restore point, and is repeated until that is stored. Only an archiver answers.
+   *
+   * @param archiver as in the last receipt, or 0
+   * @param round as in the last receipt
+   */
+  record Demand(long archiver, long round, boolean newBases, ActorRef<Receipt> replyTo)
+      implements Request {}
+
+  /** Names the first round that can meet a demand. The time of its point is 0 until it is met. */
+  record Receipt(long archiver, long round, long pointMillis, String obstacle)
+      implements ArchiveMessage {}
+
+  /** The log ends of a node. Each is five numbers, because a node may have 10,000 replicas. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record Ends(boolean unbroken, long[] numbers) implements ArchiveMessage {
+    private static final int WIDTH = 5;
+
+    static Ends of(boolean unbroken, List<LogEnd> ends) {
+      LongBuffer out = LongBuffer.allocate(WIDTH * ends.size());
+      for (LogEnd each : ends) {
+        out.put(each.partition().value()).put(each.replica().value());
+        out.put(each.position().index()).put(each.position().term()).put(each.isSure() ? 1 : 0);
+      }
+      return new Ends(unbroken, out.array());
+    }
+
+    List<LogEnd> decode() {
+      List<LogEnd> ends = new ArrayList<>();
+      for (LongBuffer in = LongBuffer.wrap(numbers); in.remaining() >= WIDTH; ) {
+        PartitionId partition = new PartitionId(in.get());
+        ReplicaId replica = new ReplicaId(in.get());
+        ends.add(
+            new LogEnd(partition, replica, new LogPosition(in.get(), in.get()), in.get() == 1));
+      }
+      return ends;
+    }
+  }
+}

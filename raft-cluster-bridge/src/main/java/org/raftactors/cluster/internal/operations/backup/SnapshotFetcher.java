@@ -1,0 +1,65 @@
+package org.raftactors.cluster.internal.operations.backup;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionId;
+import org.raftactors.SnapshotSettings;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.snapshot.SnapshotStore;
+
+/**
+ * Gets an up-to-date snapshot of a partition, from a replica on this node or on another node.
+ *
+ * @param settings of the snapshots on this node
+ * @param own snapshots of the replicas on this node
+ * @param within longest time for writing a snapshot
+ * @param awaitsLongCalls true to wait longer while all replicas have a stalled call. The log
+ *     archive does not wait, because it has other partitions to serve.
+ */
+public record SnapshotFetcher(
+    ActorSystem<?> system,
+    SnapshotSettings settings,
+    NodeBackup.Cluster cluster,
+    SnapshotLender.Snapshots own,
+    Duration within,
+    boolean awaitsLongCalls) {
+
+  /**
+   * Asks the replicas until one gives its snapshot, which the caller closes.
+   *
+   * @param closed true once nobody needs the snapshot, which also ends a copy
+   * @param inVain true once no further replica should be asked
+   */
+  public CompletionStage<SnapshotStore.Content> search(
+      PartitionId partition, BooleanSupplier closed, BooleanSupplier inVain) {
+    return new SnapshotSearch(
+            ProcessEnvironment.of(system),
+            partition,
+            within,
+            awaitsLongCalls,
+            () -> cluster.holders(partition),
+            node -> take(partition, node, closed),
+            () -> closed.getAsBoolean() || inVain.getAsBoolean(),
+            SnapshotLimits.get(system).blocking())
+        .next();
+  }
+
+  private CompletionStage<SnapshotStore.Content> take(
+      PartitionId partition, NodeId node, BooleanSupplier cancelled) {
+    return node.equals(cluster.self())
+        ? own.take(partition, within)
+        : new Borrowing(
+                system,
+                settings,
+                cluster.lenders().apply(node),
+                cluster.clusterId(),
+                partition,
+                within,
+                cancelled)
+            .begin();
+  }
+}

@@ -1,0 +1,155 @@
+package org.raftactors.cluster.internal.operations.partitions;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.PartitionEvent;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedApplication;
+import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.map.system.PositionRange;
+
+/**
+ * Shows the partitions of a map to applications. The source of a merge ends when its range is gone.
+ * Pure.
+ */
+public final class PartitionViews {
+
+  private static final Comparator<MappedPartition> ORDER =
+      Comparator.comparing((MappedPartition each) -> each.range().isEmpty())
+          .thenComparing(
+              each -> each.range().map(PositionRange::first).orElse(0L), Long::compareUnsigned);
+
+  private PartitionViews() {}
+
+  /** Lists the ranges by position, then the named partitions by id. */
+  public static List<ClusterPartition> all(ClusterMap map) {
+    return map.partitions().all().stream()
+        .filter(each -> !each.isRetired())
+        .sorted(ORDER)
+        .map(each -> of(map, each))
+        .toList();
+  }
+
+  /** Lists the partitions of a named application by index. */
+  public static List<ClusterPartition> all(ClusterMap map, String application) {
+    MappedApplication found = map.partitions().applications().get(application);
+    return found == null
+        ? List.of()
+        : found.partitions().stream().map(each -> of(map, each)).toList();
+  }
+
+  /** Finds the partition of a named application that holds a key. */
+  public static Optional<ClusterPartition> ownerOf(ClusterMap map, String application, String key) {
+    return Optional.ofNullable(map.partitions().applications().get(application))
+        .flatMap(found -> found.ownerOf(key))
+        .map(owner -> of(map, owner));
+  }
+
+  /** Finds a partition of the application. */
+  public static Optional<MappedPartition> find(ClusterMap map, PartitionId id) {
+    return Optional.ofNullable(map.partitions().get(id)).filter(each -> !each.isRetired());
+  }
+
+  /** Finds a partition by its name. */
+  public static Optional<MappedPartition> find(ClusterMap map, String name) {
+    return map.partitions().named(name);
+  }
+
+  /** Describes one partition of a map. */
+  public static ClusterPartition of(ClusterMap map, MappedPartition partition) {
+    KeySpace keys = new KeySpace(map.initialPartitions());
+    return new ClusterPartition(
+        partition.id(),
+        partition.range().map(range -> new KeyRange(keys, range.first(), range.last())),
+        partition.name(),
+        partition.generation(),
+        map.factorOf(partition),
+        partition.replicas().stream()
+            .map(
+                each ->
+                    new ClusterPartition.Replica(
+                        each.node(), ClusterPartition.Role.valueOf(each.role().name())))
+            .toList(),
+        PlanViews.openOf(partition));
+  }
+
+  /** Says why the application has no partition of an id. */
+  public static String absence(ClusterMap map, PartitionId id) {
+    if (id.equals(ClusterMap.SYSTEM)) {
+      return "p0 is the system partition, which looks after itself: name one of the application";
+    }
+    String fate =
+        PlanViews.known(map)
+            .filter(plan -> plan.kind() != Plan.Kind.SPLIT && plan.source().equals(id))
+            .filter(plan -> plan.phase() != Plan.Phase.DROPPED)
+            .map(
+                plan ->
+                    plan.target().map(to -> "it was merged into " + to).orElse("it was removed"))
+            .findFirst()
+            .orElse(
+                id.value() > map.lastPartition()
+                    ? "the highest is p" + highest(map)
+                    : "list the partitions for the present ones");
+    return "there is no partition " + id + ": " + fate;
+  }
+
+  private static long highest(ClusterMap map) {
+    return map.partitions().all().stream().mapToLong(each -> each.id().value()).max().orElse(0);
+  }
+
+  /** The partitions that have come, gone or got another generation from one map to another. */
+  public static List<PartitionId> reshaped(ClusterMap old, ClusterMap map) {
+    return Stream.concat(old.partitions().all().stream(), map.partitions().all().stream())
+        .map(MappedPartition::id)
+        .filter(id -> generation(old, id) != generation(map, id))
+        .distinct()
+        .toList();
+  }
+
+  private static long generation(ClusterMap map, PartitionId id) {
+    return find(map, id).map(MappedPartition::generation).orElse(0L);
+  }
+
+  /** The first event of a listener. */
+  static PartitionEvent first(ClusterMap map) {
+    return new PartitionEvent(all(map), List.of(), List.of(), PlanViews.open(map));
+  }
+
+  /** The difference between two maps; empty if it concerns no partition of the application. */
+  static Optional<PartitionEvent> between(ClusterMap old, ClusterMap map) {
+    List<ClusterPartition> added = new ArrayList<>();
+    List<ClusterPartition> changed = new ArrayList<>();
+    boolean sameFactor = old.replicationFactor() == map.replicationFactor();
+    for (MappedPartition now : map.partitions().all()) {
+      MappedPartition before = old.partitions().get(now.id());
+      if (now.isRetired() || (sameFactor && Objects.equals(before, now))) {
+        continue;
+      }
+      ClusterPartition shown = of(map, now);
+      if (before == null) {
+        added.add(shown);
+      } else if (!shown.equals(of(old, before))) {
+        changed.add(shown);
+      }
+    }
+    List<ClusterPartition> removed =
+        old.partitions().all().stream()
+            .filter(each -> !each.isRetired() && find(map, each.id()).isEmpty())
+            .map(each -> of(old, each))
+            .toList();
+    List<PartitionPlan> plans = PlanViews.between(old, map);
+    return Stream.of(added, changed, removed, plans).allMatch(List::isEmpty)
+        ? Optional.empty()
+        : Optional.of(new PartitionEvent(List.copyOf(added), List.copyOf(changed), removed, plans));
+  }
+}

@@ -1,0 +1,180 @@
+package org.raftactors.cluster.internal.runtime.state;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.RejectCause;
+import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.runtime.state.MapMessage.Detour;
+import org.raftactors.cluster.internal.runtime.state.MapMessage.Introduction;
+import org.raftactors.cluster.internal.runtime.state.MapMessage.PekkoMember;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.formation.PekkoCluster;
+import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
+import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.monitoring.ProjectionDelays;
+
+/**
+ * A node's answers to clients without a replica. It keeps only the addresses of the latest probes,
+ * so clients can come and go. It belongs to the {@link MapCourier}.
+ */
+final class ClientDesk {
+
+  /** Longer than the longest {@code raft-actors.remote.probe-interval}. */
+  private static final long REMEMBERED = Duration.ofSeconds(12).toNanos();
+
+  /** A node accepts no more connections than this. */
+  private static final int MOST_CLIENTS = 2_048;
+
+  /** The time of each client's last probe, the oldest first. */
+  private final Map<ActorRef<MapMessage>, Long> probedAt = new LinkedHashMap<>();
+
+  private final ProcessEnvironment process;
+  private final NodeState state;
+  private final Addresses addresses;
+  private final ActorRef<MapMessage> courier;
+  private final KeyTraffic traffic;
+  private final PekkoCluster cluster;
+  private final ProjectionDelays projections;
+  private final long maxEntryBytes;
+
+  ClientDesk(
+      ActorSystem<?> system, NodeState state, Addresses addresses, ActorRef<MapMessage> courier) {
+    this.process = ProcessEnvironment.of(system);
+    this.state = state;
+    this.addresses = addresses;
+    this.courier = courier;
+    this.traffic = KeyTraffic.get(system);
+    this.cluster = new PekkoCluster(NodeEnvironment.membership(system));
+    this.projections = ProjectionDelays.get(system);
+    this.maxEntryBytes =
+        system.settings().config().getBytes("raft-actors.partition.max-entry-bytes");
+  }
+
+  /** Answers a probe. */
+  void introduceTo(ActorRef<MapMessage> client) {
+    addresses.watchConnections(client);
+    client.tell(introduction(client));
+    probedAt.remove(client);
+    probedAt.put(client, process.nanoTime());
+    forgetOldClients();
+  }
+
+  /** If this node stops, lets its clients turn to other nodes before their next probes. */
+  void announceStop() {
+    forgetOldClients();
+    if (state.isStopping() && !probedAt.isEmpty()) {
+      probedAt.keySet().forEach(client -> client.tell(introduction(client)));
+      probedAt.clear();
+    }
+  }
+
+  private void forgetOldClients() {
+    long now = process.nanoTime();
+    Iterator<Long> times = probedAt.values().iterator();
+    while (times.hasNext() && (now - times.next() > REMEMBERED || probedAt.size() > MOST_CLIENTS)) {
+      times.remove();
+    }
+  }
+
+  /** Names the cluster only after the start, since the node's first map may be a guess before. */
+  private Introduction introduction(ActorRef<MapMessage> client) {
+    boolean serves =
+        state.started().isDone()
+            && !state.started().isCompletedExceptionally()
+            && !state.refused().isDone();
+    ClusterMap map = state.decided();
+    Presence presence = state.presence();
+    Releases releases = state.releases();
+    return new Introduction(
+        presence.self().value(),
+        serves ? addresses.lineage() : List.of(),
+        map.version(),
+        detours(map),
+        List.copyOf(presence.announcements().of(presence.self()).orElse(Map.of()).keySet()),
+        presence.announcements().ownTypes(),
+        releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
+        maxEntryBytes,
+        courier,
+        releases.gate().reachable(state.map()),
+        !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
+            || state.isStopping()
+            || presence.conditions().isStopping(presence.self()),
+        Optional.of(presence.connections().own()),
+        Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()),
+        serves && state.mayBeUneven(),
+        Optional.of(meet(client)));
+  }
+
+  /** Looks for a client in this node's Pekko cluster, and notes it if it has the role of a node. */
+  private PekkoMember meet(ActorRef<MapMessage> client) {
+    Optional<Listed> listed = cluster.memberAt(client.path().address());
+    listed.filter(Listed::hasNodeRole).ifPresent(state::showClientWithNodeRole);
+    return new PekkoMember(cluster.uid(), cluster.isActive(), listed.isPresent());
+  }
+
+  /** A node that is cut off from a moved node may not have the map with the new address. */
+  private List<Detour> guesses(ClusterMap map) {
+    List<Detour> guesses = new ArrayList<>();
+    for (MappedNode node : map.nodes()) {
+      RosterNode at = addresses.locate(node);
+      if (node.standing() != NodeStanding.GONE
+          && !addresses.sightings().isRecent(node.id())
+          && !at.equals(Addresses.mapped(node))) {
+        guesses.add(new Detour(node.id().value(), at.host(), at.port(), false));
+      }
+    }
+    return guesses;
+  }
+
+  private List<Detour> detours(ClusterMap map) {
+    Sightings sightings = addresses.sightings();
+    List<Detour> detours = new ArrayList<>();
+    for (MappedNode node : map.nodes()) {
+      if (sightings.isRecent(node.id())) {
+        RosterNode at = addresses.locate(node);
+        boolean plain = sightings.lacksClusterPath(node.id());
+        if (plain || !at.equals(Addresses.mapped(node))) {
+          detours.add(new Detour(node.id().value(), at.host(), at.port(), plain));
+        }
+      }
+    }
+    return detours;
+  }
+
+  void raise(MapMessage.Raise request) {
+    if (!request.cluster().equals(state.clusterId())) {
+      return;
+    }
+    LevelGate levels = state.releases().gate();
+    if (request.level() > 0) {
+      levels.askFor(request.level());
+    } else {
+      HostedGate gate = request.owners() ? levels.forOwners() : levels;
+      boolean open = gate.isOpen() && !gate.admitsOwners();
+      request
+          .replyTo()
+          .tell(
+              new MapMessage.Permission(
+                  request.owners(), open, open ? Optional.empty() : gate.ask()));
+    }
+  }
+
+  void count(MapMessage.Load load) {
+    if (load.cluster().equals(state.clusterId())) {
+      traffic.sawElsewhere(load.requests(), load.positions());
+      load.projection().ifPresent(projections::heard);
+    }
+  }
+}

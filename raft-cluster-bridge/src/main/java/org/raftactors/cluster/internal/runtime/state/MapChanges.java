@@ -1,0 +1,255 @@
+package org.raftactors.cluster.internal.runtime.state;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
+import org.raftactors.cluster.internal.client.ClientEngine;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.SystemAnswer;
+import org.raftactors.cluster.internal.map.system.SystemCommand;
+import org.raftactors.cluster.internal.map.system.SystemMachine;
+import org.raftactors.cluster.internal.map.system.SystemQuery;
+import org.raftactors.cluster.internal.runtime.state.NotChangedException.Obstacle;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+
+/**
+ * Changes of the cluster's map, from any node. Each is a function of the present map, and asked
+ * again for every attempt: so one whose outcome was lost is found to be done, or is made again.
+ */
+public final class MapChanges {
+
+  /** Between two attempts, and between two looks at the map of this node. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Least time for a retry after a rejection for lack of room: one that is cut off is in doubt. */
+  private static final Duration LAST_ATTEMPT = Duration.ofSeconds(2);
+
+  /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
+  private static final Duration HAND_OVERS = Duration.ofSeconds(10);
+
+  private final ProcessEnvironment process;
+  private final NodeState state;
+  private final ClientEngine client;
+  private final Executor later;
+
+  /**
+   * Changes made by one node.
+   *
+   * @param state knows the map
+   * @param client of that node
+   */
+  public MapChanges(NodeState state, ClientEngine client, ActorSystem<?> system) {
+    this.process = ProcessEnvironment.of(system);
+    this.state = state;
+    this.client = client;
+    this.later = process.delayed(PAUSE, system.executionContext());
+  }
+
+  /**
+   * Changes the map.
+   *
+   * @param change gives the command for a map; empty if that is as it should be
+   * @param within time for all attempts
+   * @return the decision, which this node's map has taken in by then, as a rule; fails with a
+   *     {@link TimeoutException} if it is not known, and then the change may still happen, unless
+   *     that is a {@link NotChangedException}
+   */
+  public CompletionStage<SystemAnswer> change(
+      Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
+    return new Request(change, within, true).attempt();
+  }
+
+  /**
+   * The same for a command that must not take effect twice, as it would behind somebody else's: it
+   * is not proposed again once its outcome is unknown.
+   */
+  public CompletionStage<SystemAnswer> changeOnce(
+      Function<ClusterMap, SystemCommand> change, Duration within) {
+    return new Request(change.andThen(Optional::of), within, false).attempt();
+  }
+
+  /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
+  public CompletionStage<ClusterMap> latest(Duration within) {
+    return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
+  }
+
+  /**
+   * Raises the level of the cluster, unless it is that high. Fails as {@link #change} does.
+   *
+   * @param features those that need it, for the refusal that names older nodes
+   */
+  public CompletionStage<SystemAnswer> raise(int level, String features, Duration within) {
+    ClusterMap map = state.map();
+    LevelGate gate = state.releases().gate();
+    Optional<String> refusal = gate.refusal(map, map.version() > 0, level, features);
+    if (map.level() >= level) {
+      return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
+    } else if (refusal.isPresent()) {
+      return CompletableFuture.completedStage(
+          new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
+    }
+    long began = process.nanoTime();
+    AtomicBoolean lacksAddress = new AtomicBoolean();
+    return change(
+            present -> {
+              Optional<SystemCommand> next = gate.next(present, level);
+              lacksAddress.set(next.filter(MapChanges::putsNodeWithoutAddress).isPresent());
+              return next;
+            },
+            within)
+        .thenCompose(
+            step ->
+                step instanceof SystemAnswer.Done
+                    ? raise(level, features, within.minusNanos(process.nanoTime() - began))
+                    : CompletableFuture.completedStage(
+                        lacksAddress.get() ? explained(step) : step));
+  }
+
+  /** A restored map has no addresses, and takes a node's level only together with its address. */
+  private static boolean putsNodeWithoutAddress(SystemCommand step) {
+    return step instanceof SystemCommand.PutNode put && put.node().host().isEmpty();
+  }
+
+  /** Gives the remedy if the rules have found such a node invalid. */
+  private static SystemAnswer explained(SystemAnswer answer) {
+    return answer instanceof SystemAnswer.Refused refused
+            && refused.reason() == SystemAnswer.Reason.INVALID
+        ? new SystemAnswer.Refused(
+            refused.reason(),
+            "a node has not reported its address since the restore or recovery. Try again when all"
+                + " nodes are ready")
+        : answer;
+  }
+
+  /** A command, and the version of the map for which it was made. */
+  private record Proposal(long version, SystemCommand command) {}
+
+  /** One change, with one attempt at a time. */
+  private final class Request {
+    private final Function<ClusterMap, Optional<SystemCommand>> change;
+    private final long began = process.nanoTime();
+    private final long end;
+    private final boolean repeatable;
+    private boolean mayBeDone;
+
+    /** The last proposal with an unknown outcome. It can take effect until the map has changed. */
+    private @Nullable Proposal doubtful;
+
+    /** True if the last attempt met a full disk. Retries make its leader hand over. */
+    private boolean lacksRoom;
+
+    /** The newest version of the map that the leader has named in a refusal, if any. */
+    private long neededVersion = Long.MIN_VALUE;
+
+    Request(
+        Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
+      this.change = change;
+      this.end = began + within.toNanos();
+      this.repeatable = repeatable;
+    }
+
+    CompletionStage<SystemAnswer> attempt() {
+      ClusterMap map = state.map();
+      Duration left = Duration.ofNanos(end - process.nanoTime());
+      if (left.compareTo(lacksRoom ? LAST_ATTEMPT : Duration.ZERO) <= 0
+          || (lacksRoom && process.nanoTime() - began > HAND_OVERS.toNanos())
+          || (mayBeDone && !repeatable)) {
+        return CompletableFuture.failedStage(
+            mayBeDone ? inDoubt() : new NotChangedException(obstacle()));
+      } else if (map.version() < 1) {
+        return again();
+      } else if (doubtful != null && doubtful.version() == map.version()) {
+        // The function might now want no change, and its caller would report a false refusal.
+        return propose(doubtful, left);
+      }
+      return change
+          .apply(map)
+          .map(command -> propose(new Proposal(map.version(), command), left))
+          .orElseGet(() -> confirm(map, left));
+    }
+
+    private Obstacle obstacle() {
+      if (state.map().version() < neededVersion) {
+        return Obstacle.OLD_MAP;
+      }
+      return lacksRoom ? Obstacle.NO_ROOM : Obstacle.NO_LEADER;
+    }
+
+    private CompletionStage<SystemAnswer> propose(Proposal proposal, Duration left) {
+      SystemCommand command = proposal.command();
+      return client
+          .propose(ClusterMap.SYSTEM, SystemMachine.CODECS.command().encode(command), left)
+          .thenCompose(
+              outcome -> {
+                if (outcome instanceof ProposalResult.Committed<byte[]> committed) {
+                  return decided(committed.result());
+                } else if (outcome instanceof ProposalResult.Rejected<byte[]> rejected
+                    && rejected.reason() == RejectReason.TOO_LARGE) {
+                  return CompletableFuture.completedStage(
+                      new SystemAnswer.Refused(
+                          SystemAnswer.Reason.INVALID,
+                          "the system partition cannot take the change. " + rejected.detail()));
+                }
+                mayBeDone |= outcome instanceof ProposalResult.Unknown;
+                doubtful = outcome instanceof ProposalResult.Unknown ? proposal : doubtful;
+                lacksRoom =
+                    outcome instanceof ProposalResult.Rejected<byte[]> refusal
+                        && refusal.reason() == RejectReason.NO_SPACE;
+                return again();
+              });
+    }
+
+    /** A map that needs no change may be an old one: this node may be cut off. */
+    private CompletionStage<SystemAnswer> confirm(ClusterMap map, Duration left) {
+      byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(map.version()));
+      return client
+          .read(map.system(), query, ReadLevel.LINEARIZABLE, left)
+          .thenCompose(
+              outcome ->
+                  outcome instanceof ReadResult.Answered<byte[]> answered
+                      ? decided(answered.result())
+                      : again());
+    }
+
+    private CompletionStage<SystemAnswer> decided(byte[] bytes) {
+      SystemAnswer answer = SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
+      if (answer instanceof SystemAnswer.Done done) {
+        return known(done.version(), end).thenApply(known -> answer);
+      } else if (answer instanceof SystemAnswer.Stale stale) {
+        neededVersion = stale.version();
+        return known(stale.version(), end).thenCompose(known -> attempt());
+      }
+      return CompletableFuture.completedStage(answer);
+    }
+
+    private CompletionStage<SystemAnswer> again() {
+      return CompletableFuture.completedFuture(this).thenComposeAsync(Request::attempt, later);
+    }
+  }
+
+  /** Completes when this node goes by a map of that version, or the time is over. */
+  private CompletionStage<Long> known(long version, long end) {
+    long known = state.map().version();
+    return known >= version || process.nanoTime() - end >= 0
+        ? CompletableFuture.completedStage(known)
+        : CompletableFuture.completedFuture(version)
+            .thenComposeAsync(wanted -> known(wanted, end), later);
+  }
+
+  private static TimeoutException inDoubt() {
+    return new TimeoutException(
+        "the leader of the system partition has not answered in time: the change may have been"
+            + " made, or may still be. Look at the nodes, and ask again if it was not");
+  }
+}

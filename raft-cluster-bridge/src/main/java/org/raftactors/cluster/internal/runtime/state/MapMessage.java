@@ -1,0 +1,134 @@
+package org.raftactors.cluster.internal.runtime.state;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.monitoring.ProjectionDelays;
+
+/**
+ * Messages by which a node, or a client without a replica, fetches the cluster's map from a node, a
+ * part at a time. Release 0.2.0 reads only {@link Request} and {@link Part}, so a client sends the
+ * other messages only to nodes that have sent it an {@link Introduction}.
+ */
+public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppression {
+
+  /**
+   * Asks for a part. A node without such a map stays silent.
+   *
+   * @param cluster id of the sender's cluster; empty to ask for an {@link Introduction} instead
+   * @param version for the first part, the one that the sender goes by; later, that of the first
+   *     part
+   * @param offset bytes that the sender has
+   */
+  record Request(String cluster, long version, int offset, ActorRef<MapMessage> replyTo)
+      implements MapMessage {}
+
+  /**
+   * Bytes of a map, in the format of the system partition's snapshots.
+   *
+   * @param size bytes of the whole map
+   * @param lender has the other parts
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+  record Part(long version, int offset, int size, byte[] bytes, ActorRef<MapMessage> lender)
+      implements MapMessage {}
+
+  /**
+   * What a node tells a client about itself and its cluster.
+   *
+   * @param lineage the ids of the clusters that recoveries have replaced, and last the id of the
+   *     node's cluster; empty while the node has not started
+   * @param version the version of the map that the node can send
+   * @param detours the nodes that cannot be reached by the map alone
+   * @param applications the named applications that the node runs
+   * @param namedTypes named applications by the class names of their commands, for the classes that
+   *     the main application is known not to use
+   * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
+   * @param maxEntryBytes the largest command that the node accepts
+   * @param courier the sender
+   * @param reachableLevel the highest format level that all nodes are known to read; zero from
+   *     release 0.3.0
+   * @param unwell true if clients should prefer other nodes, because this node stops or has a bad
+   *     disk
+   * @param connected the nodes to which this node relays requests; release 0.3.0 leaves it out
+   * @param guesses where this node looks for the nodes that it does not hear, if its map has other
+   *     addresses; a client only probes there. Release 0.3.0 leaves it out.
+   * @param restored true if a restore or a recovery has made the cluster; false from release 0.4.0
+   * @param member the node in its Pekko cluster; releases up to 0.5.0 leave it out
+   */
+  record Introduction(
+      String node,
+      List<String> lineage,
+      long version,
+      List<Detour> detours,
+      List<String> applications,
+      Map<String, String> namedTypes,
+      Optional<String> refusalOfParts,
+      long maxEntryBytes,
+      ActorRef<MapMessage> courier,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PekkoMember> member)
+      implements MapMessage {}
+
+  /**
+   * A node's process as a member of a Pekko cluster.
+   *
+   * @param uid tells the process from others at its address
+   * @param active true if it has joined a Pekko cluster, and has not begun to leave
+   * @param listsClient true if that cluster has a member at the client's address
+   */
+  record PekkoMember(long uid, boolean active, boolean listsClient) {}
+
+  /**
+   * A node that was heard just now at another address than the map has, or that runs an earlier
+   * release.
+   *
+   * @param plain true if the node has no {@link ClusterPath}
+   */
+  record Detour(String node, String host, int port, boolean plain) {}
+
+  /**
+   * Asks a node to raise the cluster's format level as it would for a client of its own.
+   *
+   * @param owners true for request ids and timers, and false for the other hosted requests
+   * @param level zero for hosted requests. Otherwise the level that another feature asks for, which
+   *     gets no answer, and is sent only if an {@link Introduction} has called it reachable
+   */
+  record Raise(
+      String cluster,
+      boolean owners,
+      ActorRef<MapMessage> replyTo,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int level)
+      implements MapMessage {}
+
+  /**
+   * The answer to a {@link Raise}.
+   *
+   * @param open true if the node's own clients would send such requests now, without naming their
+   *     keys; otherwise the client waits for a map with a higher level
+   * @param refusal names the nodes that stand in the way
+   */
+  record Permission(boolean owners, boolean open, Optional<String> refusal) implements MapMessage {}
+
+  /**
+   * A sample of a client's requests, which counts for automatic splits and merges.
+   *
+   * @param requests the number of requests since the last sample
+   * @param positions the positions of the keys of some of them
+   * @param projection the report of one of the client's projections, which comes without a sample;
+   *     release 0.5.0 ignores it
+   */
+  record Load(
+      String cluster,
+      long requests,
+      List<Long> positions,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ProjectionDelays.Report> projection)
+      implements MapMessage {}
+}

@@ -1,0 +1,151 @@
+package org.raftactors.cluster.internal.support.storage;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.raftactors.backup.DoubtfulPlaces;
+import org.raftactors.backup.StoreProvider;
+import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.settings.BackgroundWork;
+import org.raftactors.internal.support.settings.SettingNames;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds valid settings that delete data early or take its protection away, and so are probably
+ * slips. Earlier releases accept them, so they only cause a warning and a finding of explain.
+ */
+public final class DoubtfulSettings {
+  private static final String PARTITION = "raft-actors.partition.";
+  private static final String ONCE = "raft-actors.node.client.exactly-once.";
+  private static final String ARCHIVE = "raft-actors.log-archive.";
+  private static final String BACKUPS = "raft-actors.periodic-backups.";
+  private static final String MINUTES = ". The unit m means minutes, and d means days";
+
+  private final Config config;
+  private final ProcessEnvironment process;
+  private final List<String> doubts;
+
+  private DoubtfulSettings(Config config, ProcessEnvironment process) {
+    this.config = config;
+    this.process = process;
+    this.doubts = new ArrayList<>(SettingNames.warnings(config));
+  }
+
+  /** Logs and returns each doubt, including those about unknown names and unread sources. */
+  public static List<String> warn(Config config, ProcessEnvironment process) {
+    var found = new DoubtfulSettings(config, process);
+    String store = config.getString(NodePlugins.JOURNAL + ".store") + ".";
+    found.doubts.addAll(NamedSource.doubts(config, process));
+    found.values(store);
+    found.places(store);
+    found.doubts.forEach(LoggerFactory.getLogger(SettingNames.class)::warn);
+    return List.copyOf(found.doubts);
+  }
+
+  /** Tells whether periodic backups are deleted so soon that nobody would notice damage in time. */
+  public static boolean keepsUnderAnHour(long keep, Duration every) {
+    return every.multipliedBy(keep).toHours() < 1;
+  }
+
+  private void values(String store) {
+    minutes(ARCHIVE + "keep", 360, "older restore points are deleted");
+    minutes(ONCE + "id-time-to-live", 2, "a later retry is applied again");
+    minutes(ONCE + "session-time-to-live", 1, "a short outage loses outcomes");
+    minutes("raft-actors.node.repair-after", 1, "a restarting node loses its replicas");
+    minutes("raft-actors.reshaping.wait-for-readers", 1, "a merge deletes unread entries");
+    minutes(
+        BackgroundWork.PATH + ".forget-pairs-after",
+        60,
+        "the audit after a restore can miss lost messages");
+    mebibytes(store + "min-free-disk", 32, "the disk can fill up completely");
+    mebibytes(PARTITION + "snapshot-min-free-disk", 16, "snapshots can fill the disk");
+    mebibytes(PARTITION + "log-kept-for-readers-bytes", 16, "unread entries are deleted");
+    mebibytes(PARTITION + "kept-results-bytes", 1, "retries lose their results");
+    Predicate<String> isOff = path -> !config.getBoolean(path);
+    check(
+        BackgroundWork.PATH + ".enabled",
+        isOff,
+        "stops scheduled commands, timers, messages, calls, projections, leader work and backups");
+    check(store + "sync", isOff, "lets a power cut destroy acknowledged writes");
+    check(store + "scrub-after-unclean-stop", isOff, "leaves damage unnoticed after a crash");
+    check(NodePlugins.SNAPSHOT + ".snapshot-is-optional", config::getBoolean, "hides damage");
+    check(
+        store + "mark-interval",
+        path -> config.getDuration(path).toMinutes() > 0,
+        "is a minute or more, and a loss of the writes of that time goes unnoticed");
+    check(
+        BACKUPS + "every",
+        path -> keepsUnderAnHour(config.getInt(BACKUPS + "keep"), config.getDuration(path)),
+        "deletes each backup within an hour, since " + BACKUPS + "keep counts backups" + MINUTES);
+  }
+
+  private void minutes(String path, int least, String harm) {
+    String doubt = "is less than %d min, and %s%s".formatted(least, harm, MINUTES);
+    check(path, any -> config.getDuration(path).toMinutes() < least, doubt);
+  }
+
+  private void mebibytes(String path, long least, String harm) {
+    String doubt = "is less than %d MiB, so %s. A number without a unit means bytes";
+    check(path, any -> config.getBytes(path) < least << 20, doubt.formatted(least, harm));
+  }
+
+  private void places(String store) {
+    String data = store + "directory";
+    List<String> own = List.of(data, PARTITION + "snapshot-directory", store + "mark-directory");
+    List<String> others = new ArrayList<>(own);
+    for (String copies : List.of(ARCHIVE + "directory", BACKUPS + "directory")) {
+      for (String other : others) {
+        check(
+            copies,
+            any -> isIn(copies, other, "") || isIn(other, copies, ""),
+            "overlaps with " + other + ", so the loss or deletion of one place can take both");
+      }
+      others.add(copies);
+    }
+    others.add(BACKUPS + "work-directory");
+    others.forEach(this::spelling);
+    for (String place : own) {
+      check(
+          place,
+          any -> isIn(place, data, "state") || isIn(place, data, "restored"),
+          "lies in a folder of the data directory that the node itself may delete");
+    }
+  }
+
+  private void spelling(String path) {
+    boolean isNamed = doubts.stream().anyMatch(doubt -> doubt.startsWith(path + " = "));
+    if (!isNamed && config.hasPath(path) && config.getAnyRef(path) instanceof String place) {
+      DoubtfulPlaces.doubt(place).ifPresent(doubt -> check(path, any -> true, doubt));
+    }
+  }
+
+  /** Compares the names, also of buckets. Following links could hang on a share that is down. */
+  private boolean isIn(String inner, String outer, String folder) {
+    return Stream.of(inner, outer).map(config::getString).noneMatch(String::isBlank)
+        && place(inner).startsWith(place(outer).resolve(folder));
+  }
+
+  private Path place(String path) {
+    return process
+        .path(config.getString(path).strip().split("\\?", 2)[0])
+        .toAbsolutePath()
+        .normalize();
+  }
+
+  private void check(String path, Predicate<String> isDoubtful, String doubt) {
+    try {
+      if (isDoubtful.test(path)) {
+        doubts.add(
+            path + " = " + StoreProvider.withoutSecrets(config.getString(path)) + " " + doubt);
+      }
+    } catch (ConfigException | IllegalArgumentException | ArithmeticException unsetOrInvalid) {
+      // The reader of the setting refuses an invalid value, and names the rule.
+    }
+  }
+}

@@ -1,7 +1,0 @@
-/** The runner of projections. Not part of the API. */
-@InternalApi
-@NullMarked
-package org.raftactors.cluster.projection;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/** The files of a node: its store, its snapshots, and a restored backup. Not part of the API. */
-@InternalApi
-@NullMarked
-package org.raftactors.cluster.storage;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,108 @@
+package org.raftactors.cluster.internal.runtime.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.rollback.StoreNews;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+
+class RollCallTest {
+  private static final NodeId N1 = new NodeId("n1");
+  private static final NodeId N2 = new NodeId("n2");
+  private static final NodeId N3 = new NodeId("n3");
+  private static final NodeId N4 = new NodeId("n4");
+
+  private final NodeState state =
+      new NodeState(
+          NodeSettings.read(
+              NodeConfigs.of(
+                  "n1", List.of("n1@h1:1", "n2@h2:1", "n3@h3:1", "n4@h4:1"), Path.of("unused"))),
+          ProcessEnvironment.real());
+
+  private static List<NodeId> ids(RollCall call) {
+    return call.nodes().stream().map(MappedNode::id).toList();
+  }
+
+  /** Notes a hello of the lowest level, or a hello of release 0.1.0. */
+  private void hear(NodeId node, boolean firstRelease) {
+    StoreNews news =
+        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
+    state
+        .releases()
+        .heard(
+            node,
+            new NodeCommand.Hello(
+                NodeCommand.VERSION,
+                "n1",
+                1,
+                1,
+                false,
+                new Greeting(node.value(), "s", List.of(), 1, Optional.empty(), true, true, ""),
+                new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0),
+                Optional.of(news).filter(any -> !firstRelease)));
+  }
+
+  @Test
+  void nodes_areLeftOut_ifTheyAreSilentOrHaveLeft() {
+    for (int i = 0; i <= Presence.MISSED_HELLOS; i++) {
+      state.presence().tick();
+    }
+    state.presence().heard(N2, List.of());
+    state.presence().heard(N3, List.of());
+    ClusterMap map = state.map().with(state.map().nodes().get(2).as(NodeStanding.GONE));
+
+    assertThat(ids(RollCall.ofPresent(state, map))).containsExactly(N1, N2);
+  }
+
+  @Test
+  void nodes_areChosenByTheReleasesInTheirHellos() {
+    hear(N2, false);
+    hear(N3, true);
+    ClusterMap map = state.map().with(state.map().nodes().get(3).at("h4", 1, Feature.NEWEST_LEVEL));
+    RollCall present = RollCall.ofPresent(state, map);
+
+    assertThat(ids(present.withoutFirstRelease())).containsExactly(N1, N2, N4);
+    assertThat(ids(present.knownToRead(Feature.MEMBER_CHANGES))).containsExactly(N1, N2);
+    assertThat(ids(present.knownToRead(Feature.RESHAPING))).containsExactly(N1);
+  }
+
+  @Test
+  void answers_arriveSinglyAndEndInTheOrderOfTheNodes_withoutTheSilentNode() {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    Map<NodeId, CompletableFuture<String>> questions =
+        Map.of(
+            N1, first,
+            N2, CompletableFuture.failedFuture(new TimeoutException()),
+            N3, CompletableFuture.completedFuture("third"));
+    List<NodeId> arrived = new ArrayList<>();
+
+    CompletableFuture<Map<NodeId, String>> answers =
+        RollCall.ofPresent(state, state.map())
+            .only(node -> questions.containsKey(node.id()))
+            .<String>ask(
+                node -> questions.getOrDefault(node.id(), first), (node, any) -> arrived.add(node))
+            .toCompletableFuture();
+
+    assertThat(arrived).containsExactly(N3);
+    assertThat(answers).isNotDone();
+    first.complete("first");
+    assertThat(answers.join()).containsExactly(entry(N1, "first"), entry(N3, "third"));
+  }
+}
