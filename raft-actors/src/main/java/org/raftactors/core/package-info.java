@@ -3,6 +3,9 @@
  * Pekko, no clock, no I/O, no threads, no randomness but what is handed in. {@link
  * org.raftactors.core.RaftCore} is the way in, {@link org.raftactors.core.Effect} the way out.
  *
+ * <p>With its subpackages, this is the lowest layer, and it uses no other package of the library.
+ * It lies outside {@code org.raftactors.internal} because some of its types belong to the API.
+ *
  * <p>A replica keeps the following indexes. The last two exist only on a leader, for each follower.
  *
  * <pre>

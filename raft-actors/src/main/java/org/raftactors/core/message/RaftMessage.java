@@ -16,10 +16,10 @@ package org.raftactors.core.message;
  *   <li>A record in {@code core/message}, which {@code RaftMessage} permits.
  *   <li>In {@code codec/PeerMessageFormat}, a number that no type has had, and a line in {@code
  *       typeOf}, {@code writeFields} and {@code readFields}.
- *   <li>A handler in {@code core/Replica}, or in {@code actor/RunningReplica.receive} if the core
- *       need not know of it.
- *   <li>{@code actor/shared/Peers.isFrequent}, if it should go over the links rather than by
- *       remoting.
+ *   <li>A handler in {@code core/Replica}, or in {@code internal/actor/RunningReplica.receive} if
+ *       the core need not know of it.
+ *   <li>{@code internal/actor/shared/Peers.isFrequent}, if it should go over the links rather than
+ *       by remoting.
  *   <li>In {@code testkit/simulation}, {@code world/Network.isAnswer} if it is an answer, and
  *       {@code check/Promises} if it promises what must be durable.
  *   <li>For the tests, an example in {@code codec/Samples}, and its text in {@code

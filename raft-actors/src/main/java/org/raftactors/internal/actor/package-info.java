@@ -1,7 +1,8 @@
 /**
- * Runs a replica as an actor. The actor drives the protocol core, writes what the core wants
- * written, carries its messages and takes the requests of its clients. No rule of the protocol is
- * decided here.
+ * The layer that runs a replica as an actor. The actor drives the protocol core, writes what the
+ * core wants written, carries its messages and takes the requests of its clients. No rule of the
+ * protocol is decided here. It may use the layers {@code commands}, {@code network}, {@code
+ * support} and {@code core}, and the API.
  *
  * <p>The code of a running replica runs on the thread of the replica's actor, {@code
  * PartitionShell}, so it must never wait for the state machine. The state machine has an actor of

@@ -1,4 +1,13 @@
-/** What becomes of commands: applying, recording, messages, calls and streams. */
+/**
+ * The layer that carries out what commands do, and saves their results. It applies committed
+ * requests ({@code apply}), records their changes ({@code recording}), delivers messages between
+ * keys ({@code post}), and calls other systems ({@code calls}). It reads commands for streams
+ * ({@code stream}) and for operators ({@code history}). It also has a replica's part of splits and
+ * merges ({@code reshape}), and of the log archive ({@code archive}). The packages {@code snapshot}
+ * and {@code backup} of {@code org.raftactors} belong to it, too.
+ *
+ * <p>It may use the layers {@code network}, {@code support} and {@code core}, and the API.
+ */
 @InternalApi
 @NullMarked
 package org.raftactors.internal.commands;

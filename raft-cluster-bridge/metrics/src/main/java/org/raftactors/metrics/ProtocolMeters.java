@@ -20,7 +20,7 @@ import org.raftactors.monitoring.Monitor;
  *       constants.
  *   <li>Count where the event happens, with {@code monitor.node().count(...)} in a replica, or
  *       {@code Monitor.get(system).count(...)} elsewhere. The core has no monitor, so count in
- *       {@code actor/Effects}, which carries out its decisions.
+ *       {@code internal/actor/Effects}, which carries out its decisions.
  *   <li>Add a line {@code count(name, description, counter)} to {@code ProtocolMeters} in {@code
  *       raft-cluster-bridge/metrics}. The name {@code raft.lease.reads} becomes {@code
  *       raft_lease_reads_total}. The description has no full stop at its end.

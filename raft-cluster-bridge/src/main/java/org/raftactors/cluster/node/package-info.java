@@ -1,6 +1,9 @@
 /**
- * The actor that stands for the node: it says hello to the others, and is parent to the replicas.
- * Not part of the API.
+ * The top layer of this module, with the actor that stands for the node. That actor enters the
+ * cluster, says hello to the other nodes, and is parent to the replicas. Not part of the API.
+ *
+ * <p>It may use all other layers and the API, and only the API uses it. It lies outside {@code
+ * org.raftactors.cluster.internal} because settings name {@code RemotingTls}.
  */
 @InternalApi
 @NullMarked

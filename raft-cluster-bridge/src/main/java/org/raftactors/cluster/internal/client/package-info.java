@@ -1,7 +1,12 @@
 /**
- * The way of a client's requests to the leader. {@code ClientEngine} admits a request, and passes
- * it to the subpackage {@code plain}, {@code once} or {@code read}. All three build on {@code
- * routing}. Not part of the API.
+ * The layer that takes a client's requests to the replicas. {@code ClientEngine} admits a request,
+ * and passes it to {@code plain} for a write without an id, to {@code once} for a write that is
+ * applied at most once, or to {@code read}. All three build on {@code routing}, which finds leaders
+ * and paces retries. The layer also has the reads that wait for a condition ({@code waiting}), the
+ * runner of projections ({@code projection}), and the connections of a {@code RaftGroup} ({@code
+ * group}).
+ *
+ * <p>It may use the layers {@code map} and {@code support}, and the API.
  */
 @InternalApi
 @NullMarked
