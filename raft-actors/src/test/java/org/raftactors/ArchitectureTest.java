@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.UUID;
+import org.raftactors.fixtures.Layers;
 
 @AnalyzeClasses(packages = "org.raftactors", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -31,6 +32,17 @@ class ArchitectureTest {
 
   /** Annotations such as {@code InternalApi}, which are not loaded when the code runs. */
   private static final String MARKS = "org.apache.pekko.annotation";
+
+  @ArchTest
+  static final ArchRule thePackagesFormLayers =
+      new Layers("org.raftactors")
+          .add("core")
+          .add("internal.support", "codec", "monitoring", "security")
+          .add("internal.network")
+          .add("internal.commands", "backup", "snapshot")
+          .add("internal.actor")
+          .add("internal.offline", "inspect")
+          .rule("testkit");
 
   /** No Pekko, no logger, no thread, no file: what is not listed here is not pure. */
   @ArchTest
@@ -100,22 +112,13 @@ class ArchitectureTest {
               "org.rocksdb..");
 
   @ArchTest
-  static final ArchRule snapshotsDoNotKnowTheReplica =
-      noClasses()
-          .that()
-          .resideInAPackage("org.raftactors.snapshot..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("org.raftactors.internal.actor..");
-
-  @ArchTest
-  static final ArchRule applyingKnowsNeitherSnapshotsNorTheReplica =
+  static final ArchRule applyingKnowsNoSnapshots =
       noClasses()
           .that()
           .resideInAPackage("org.raftactors.internal.commands.apply..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("org.raftactors.snapshot..", "org.raftactors.internal.actor..");
+          .resideInAPackage("org.raftactors.snapshot..");
 
   @ArchTest
   static final ArchRule theReplicaHasLayers =

@@ -17,6 +17,7 @@ import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
+import org.raftactors.fixtures.Layers;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -33,6 +34,17 @@ class ArchitectureTest {
           + "|RecentRuns|FormationPolicy|ProposalPipeline|LeaderTracker|ReadPlan|RetryPauses|Roster"
           + "|BalancePlanner|Pacing|Leaderships|Fitness|Strangers"
           + "|(system|placement)\\.(?!package-info).*)";
+
+  @ArchTest
+  static final ArchRule thePackagesFormLayers =
+      new Layers("org.raftactors.cluster")
+          .add("internal.support", "dispatcher", "pekko")
+          .add("internal.map")
+          .add("internal.client")
+          .add("internal.runtime")
+          .add("internal.operations", "recovery")
+          .add("node")
+          .rule("work");
 
   @ArchTest
   static final ArchRule onlyPublicPartsOfTheOtherModulesAreUsed =
@@ -146,31 +158,12 @@ class ArchitectureTest {
           .whereLayer("routing")
           .mayNotAccessAnyLayer();
 
-  @ArchTest static final ArchRule theMapKnowsNothingOfPlacement = usesNoneOf("system", "placement");
+  @ArchTest static final ArchRule hostingOnlyFollowsTheMap = usesNoneOf("hosting", "placement");
+
+  @ArchTest static final ArchRule statusOnlyReads = usesNoneOf("status", "hosting", "moves");
 
   @ArchTest
-  static final ArchRule theStateHandsOutNoServices =
-      usesNoneOf("state", "hosting", "status", "moves", "node");
-
-  @ArchTest
-  static final ArchRule hostingOnlyFollowsTheMap =
-      usesNoneOf("hosting", "status", "moves", "node", "placement");
-
-  @ArchTest
-  static final ArchRule statusOnlyReads = usesNoneOf("status", "hosting", "moves", "node");
-
-  @ArchTest
-  static final ArchRule movesReachReplicasOnlyThroughMessages =
-      usesNoneOf("moves", "hosting", "node");
-
-  @ArchTest
-  static final ArchRule onlyTheEntryPointsUseTheActorOfTheNode =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages("org.raftactors.cluster", "org.raftactors.cluster.node")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("org.raftactors.cluster.node");
+  static final ArchRule movesReachReplicasOnlyThroughMessages = usesNoneOf("moves", "hosting");
 
   private static ArchRule usesNoneOf(String user, String... others) {
     return noClasses()

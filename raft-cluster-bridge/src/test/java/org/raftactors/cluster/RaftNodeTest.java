@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -33,6 +33,8 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.core.log.Payload;
 import org.raftactors.fixtures.Await;
 

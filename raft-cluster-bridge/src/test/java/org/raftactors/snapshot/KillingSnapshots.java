@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.cluster.KillPoint;
+import org.raftactors.cluster.fixtures.KillPoint;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Snapshots in files, with the points between the steps of a file system. */

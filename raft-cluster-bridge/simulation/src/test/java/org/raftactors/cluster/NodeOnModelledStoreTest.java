@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.fixtures.NodeConfigs;
+import org.raftactors.cluster.fixtures.Ports;
+import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.Ports;
+import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Genesis;

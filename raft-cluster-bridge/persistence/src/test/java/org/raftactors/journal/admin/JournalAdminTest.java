@@ -30,7 +30,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.Certificates;
+import org.raftactors.cluster.fixtures.Certificates;
 import org.raftactors.journal.JournalAdmin;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.testing.Entity;

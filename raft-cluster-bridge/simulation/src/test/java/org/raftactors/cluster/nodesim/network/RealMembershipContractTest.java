@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.raftactors.cluster.Ports;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.internal.support.formation.Membership;
 
 /** Holds Pekko Cluster to the contract, with the settings of a node but shorter intervals. */

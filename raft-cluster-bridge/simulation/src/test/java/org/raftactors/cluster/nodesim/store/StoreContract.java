@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.cluster.nodesim.store.StoreUser.OK;
 import static org.raftactors.cluster.nodesim.store.StoreUser.hinted;
 import static org.raftactors.fixtures.Await.done;

@@ -2,7 +2,7 @@ package org.raftactors.cluster.nodesim.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.cluster.nodesim.store.StoreUser.OK;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package org.raftactors.cluster.nodesim.store;
 
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;

@@ -3,7 +3,7 @@ package org.raftactors.cluster.internal.map.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.map.system.SystemCommand;

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.runtime.explain.NodeAnswer;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;

@@ -1,7 +1,7 @@
 package org.raftactors.cluster.internal.operations.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.Ports;
+import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.node.NodeActor;
 import org.raftactors.cluster.node.TestNode;
 import org.slf4j.LoggerFactory;

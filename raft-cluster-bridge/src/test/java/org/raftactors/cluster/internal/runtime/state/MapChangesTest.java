@@ -19,7 +19,7 @@ import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.NodeConfigs;
+import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;

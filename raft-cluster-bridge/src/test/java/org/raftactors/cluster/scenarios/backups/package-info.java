@@ -1,0 +1,2 @@
+/** Tests backups, restores, standbys and copies of the directories of nodes. */
+package org.raftactors.cluster.scenarios.backups;

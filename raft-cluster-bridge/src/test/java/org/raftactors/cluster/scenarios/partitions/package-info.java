@@ -1,0 +1,2 @@
+/** Tests how partitions start, sleep, split and merge. */
+package org.raftactors.cluster.scenarios.partitions;

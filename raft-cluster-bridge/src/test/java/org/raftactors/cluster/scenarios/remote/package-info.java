@@ -1,0 +1,2 @@
+/** Tests clients that run in a process without replicas. */
+package org.raftactors.cluster.scenarios.remote;

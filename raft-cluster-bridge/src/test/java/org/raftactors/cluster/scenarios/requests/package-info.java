@@ -1,0 +1,2 @@
+/** Tests the meaning and the outcomes of writes and reads. */
+package org.raftactors.cluster.scenarios.requests;

@@ -1,0 +1,2 @@
+/** Tests clusters whose nodes use TLS. */
+package org.raftactors.cluster.scenarios.security;
