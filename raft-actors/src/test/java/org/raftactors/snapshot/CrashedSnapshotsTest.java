@@ -176,6 +176,7 @@ class CrashedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void keptSnapshots_stay_afterACrashWhileDeleting() throws IOException {
     crashEverywhere(
         snapshots -> {

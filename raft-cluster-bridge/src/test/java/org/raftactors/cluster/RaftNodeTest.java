@@ -86,6 +86,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void request_isRefusedAtOnce_forAStoppedReplica() {
     start();
     String seed = cluster.roster.get(0); // n1@host:port
@@ -107,6 +108,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void pipelinedProposals_areAppliedInOrder() {
     start();
     // A change of leader under load would be no fault: then another round has to show it.
@@ -136,6 +138,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void otherNodes_serve_whileTheLeaderIsGone() {
     start();
     cluster.put("n1", "a", "1");
@@ -167,6 +170,7 @@ class RaftNodeTest {
 
   @Test
   @DisplayName("117: everything is there after all nodes were stopped")
+  @Tag("long")
   void data_isThere_afterAllNodesStopped() {
     start();
     for (int i = 0; i < 10; i++) {
@@ -182,6 +186,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void stoppedLeader_rejectsRequests_whileTheOthersServe() {
     start();
     cluster.put("n1", "a", "1");
@@ -214,6 +219,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void start_failsWithTheReason_whenTheDiskWasWiped() throws IOException {
     start();
     cluster.awaitIntroduced(); // Only then can a request id raise the level without n3.
@@ -229,6 +235,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void start_fails_withTheDataOfAnotherNode() throws IOException {
     start();
     List.of("n1", "n2", "n3").forEach(cluster::down);
@@ -264,6 +271,7 @@ class RaftNodeTest {
   }
 
   @Test
+  @Tag("long")
   void firstNode_waitsForTheOthers_whenItStartsAlone() {
     RealCluster.Running first = cluster.up("n1");
     ProposalResult<String> early = done(first.client().propose("a", "a=1", Duration.ofSeconds(1)));
@@ -296,6 +304,7 @@ class RaftNodeTest {
 
   /** The phases that stop a node in order may have passed already. */
   @Test
+  @Tag("long")
   void start_fails_whileTheActorSystemShutsDown() {
     ActorSystem<Void> system = cluster.system("n1");
     RaftNode.get(system);

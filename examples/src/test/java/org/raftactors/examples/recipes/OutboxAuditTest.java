@@ -39,6 +39,7 @@ import org.raftactors.state.StateStore;
 
 /** What a node reports about an {@link Outbox} that has lost messages, or is going to. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+@Tag("long")
 class OutboxAuditTest {
 
   private static final String A = Notes.keysOf(1, 2).get(0);

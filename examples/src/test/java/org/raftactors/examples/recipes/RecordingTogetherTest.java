@@ -303,6 +303,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void leader_refusesARecordFromAClient() {
     var replica = spawn(withoutNode, "forged", LogPosition.ZERO);
     var verdict = new Verdict.Done(List.of(new Verdict.Run(TEXT.encode("99"), new byte[0])));
@@ -348,6 +349,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void spawnedReplica_keepsTheIdsOfItsFirstSnapshot_overARestart() {
     var original = spawn(withoutNode, "moved", LogPosition.ZERO);
     pay(withoutNode, original);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ProposalResult;
@@ -20,6 +21,7 @@ class DoubtfulJournalTest {
   @RegisterExtension static final TestSystem kit = new TestSystem();
 
   @Test
+  @Tag("long")
   void doubtfulReplica_neitherAcknowledgesNorVotes_untilTheDoubtIsRuledOut() {
     TestPartition partition = new TestPartition(kit, 3, TestPartition.FIXED_LEADER, Ledger::new);
     ReplicaId third = partition.ids().get(0);

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +127,7 @@ class HostedEntriesTest {
   }
 
   @Test
+  @Tag("long")
   void copies_getTheFirstResult_fromReceivedAndRestoredSnapshots() {
     create(3, "", Ledger::new);
     partition.start(ONE);
@@ -175,6 +177,7 @@ class HostedEntriesTest {
   }
 
   @Test
+  @Tag("long")
   void timer_fires_whileOnlyTheFollowersHaveDiskSpace() {
     create(3, "", Ledger::new);
     partition.ids().forEach(partition::start);
@@ -277,6 +280,7 @@ class HostedEntriesTest {
   }
 
   @Test
+  @Tag("long")
   void oldResults_areDropped_beforeAReceivedSnapshotIsRestored() {
     Gate restoring = new Gate();
     create(
@@ -383,6 +387,7 @@ class HostedEntriesTest {
   }
 
   @Test
+  @Tag("long")
   void leader_warnsOfItsRefusal_whenItLasts() {
     create(1, "raft-actors.partition.hosted-entries = off", Ledger::new);
     partition.start(ONE);

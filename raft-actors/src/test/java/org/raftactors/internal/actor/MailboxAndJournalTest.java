@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.Connect;
@@ -304,6 +305,7 @@ class MailboxAndJournalTest {
 
   @Test
   @DisplayName("97: who does not lead answers a request to hand over at once")
+  @Tag("long")
   void transferRequest_isAnsweredAtOnce_byAFollowerOrACandidate() {
     TestPartition follower = one(PASSIVE);
     assertThat(follower.describe(ONE).role()).isEqualTo(Role.FOLLOWER);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class ReplicaSplitTest {
 
   @ParameterizedTest
   @MethodSource("crashes")
+  @Tag("long")
   void split_losesNoKeyAndNoRequestId_afterCrash(Step step, boolean ownStorage) throws IOException {
     crashAfter(step, filled(1, ownStorage));
   }

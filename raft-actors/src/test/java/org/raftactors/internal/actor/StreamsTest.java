@@ -12,6 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.Committed;
@@ -99,6 +100,7 @@ class StreamsTest {
   }
 
   @Test
+  @Tag("long")
   void stream_givesWhatWasApplied_acrossCrashesOfItsOnlyReplica() {
     TestPartition partition = TestPartition.started(kit, 3);
     Token first = partition.commit("first").token();

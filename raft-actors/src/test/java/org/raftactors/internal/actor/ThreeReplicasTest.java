@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionId;
@@ -69,6 +70,7 @@ class ThreeReplicasTest {
   }
 
   @Test
+  @Tag("long")
   void acknowledgedWrites_survive_whenLeadersRestart() {
     TestPartition partition = TestPartition.started(kit, 3);
     List<String> acknowledged = new ArrayList<>();

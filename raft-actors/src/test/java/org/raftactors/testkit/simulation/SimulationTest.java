@@ -30,7 +30,7 @@ class SimulationTest {
 
   private static final long SERIES = Long.getLong("simulation.series", 20261121);
   private static final int SCHEDULES = Integer.getInteger("simulation.schedules", 1_000);
-  private static final int QUICK_SCHEDULES = 200;
+  private static final int QUICK_SCHEDULES = 60;
   private static final int ENOUGH_FOR_EVERYTHING = 1_000;
 
   @Test

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ShellWord;
 
+@ArchTag("long")
 @AnalyzeClasses(
     packages = "org.raftactors.journal",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
@@ -39,6 +40,7 @@ import org.raftactors.testkit.actors.LocalPartition;
 import org.raftactors.testkit.actors.Mistake;
 import org.raftactors.testkit.actors.OfflineStorage;
 
+@ArchTag("long")
 @AnalyzeClasses(
     packages = "org.raftactors.state",
     importOptions = ImportOption.DoNotIncludeTests.class)

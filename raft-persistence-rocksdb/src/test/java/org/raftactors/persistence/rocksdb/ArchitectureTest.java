@@ -10,10 +10,12 @@ import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import org.rocksdb.RocksDB;
 
+@ArchTag("long")
 @AnalyzeClasses(
     packages = "org.raftactors.persistence.rocksdb",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -6,12 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
 
+@Tag("long")
 class ClosedLoopTest {
 
   private static final Token TOKEN = new Token(new PartitionId(1), 1, 1, 1);

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that wait, against a server that gives prepared answers in turn. */
@@ -67,6 +68,7 @@ class ReadinessWaitTest {
   }
 
   @Test
+  @Tag("long")
   void drain_waits_untilOthersLeadAllPartitions() throws Exception {
     assertThat(run("drain n1 --wait 60", "200 {}", READY, LEADERLESS, READY.replace("n1", "n2")))
         .endsWith(

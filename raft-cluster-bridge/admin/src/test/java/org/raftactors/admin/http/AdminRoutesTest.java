@@ -28,6 +28,7 @@ import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ class AdminRoutesTest {
   }
 
   @Test
+  @Tag("long")
   void readiness_countsLeaderlessPartitions_unlessAskedToIgnoreThem() throws Exception {
     node.ready = false;
     answers(503, "{\"ready\":false,\"problems\":[\"not yet\"]}", "GET", "/health/ready");
@@ -238,6 +240,7 @@ class AdminRoutesTest {
 
   /** The server's own answer, a 503, would say that there will be none. */
   @Test
+  @Tag("long")
   void snapshot_mayTakeLongerThanTheServerWaits() throws Exception {
     SnapshotResult taken = node.nextSnapshot.toCompletableFuture().join();
     node.nextSnapshot =

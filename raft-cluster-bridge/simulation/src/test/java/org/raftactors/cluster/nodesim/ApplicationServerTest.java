@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class ApplicationServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void node_stops_whileItsServerHangs(boolean wholeProcess) {
     NodeProcess first = startAlone();
     AutoCloseable hanging =
@@ -65,6 +67,7 @@ class ApplicationServerTest {
   }
 
   @Test
+  @Tag("long")
   void server_opensAfterAMinute_ifAStartedNodeStaysUnready() {
     NodeProcess first = startAlone();
     cluster.start().node(2).kill();
@@ -93,6 +96,7 @@ class ApplicationServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void process_endsWithTheCodeOfTheCause_ifTheServerDoesNotOpen(boolean isPortInUse) {
     NodeProcess first = startAlone();
     List<Machine.Exit> exits = new ArrayList<>();

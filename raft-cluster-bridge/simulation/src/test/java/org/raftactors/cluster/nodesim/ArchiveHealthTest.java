@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ class ArchiveHealthTest {
     "refused, .base.",
     "lost, ."
   })
+  @Tag("long")
   void neededObject_isReportedAndReplaced(String harm, String kind) throws IOException {
     try (var archived = start(Map.of(SETTINGS + "every", "1s"))) {
       archived.demandPoint(true);
@@ -86,6 +88,7 @@ class ArchiveHealthTest {
   }
 
   @Test
+  @Tag("long")
   void audits_raiseTheAlarm_whileTheyKeepFailing() {
     try (var archived = start(Map.of(SETTINGS + "every", "10s"))) {
       archived.store.unlisted = name -> true;

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class FirstLeadersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PRE_CANDIDATE", "CANDIDATE"})
+  @Tag("long")
   void firstCandidate_wins_afterItsNodeHasHeardNobodyForAWhile(Role role) {
     start();
     Machine first = site.machines().get(0);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +163,7 @@ class ForgettingScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void oldMessage_isInDoubt_afterTheNextRecovery() throws IOException {
     try (var node = start(1, "1s")) {
       recover(node);
@@ -254,6 +256,7 @@ class ForgettingScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void lastPair_isForgotten_whenEachLeadershipIsShorterThanAPass() {
     try (var node = start(3, "5s", false)) {
       node.cluster.ask(node.machine, at -> at.cluster().raiseLevel(7));

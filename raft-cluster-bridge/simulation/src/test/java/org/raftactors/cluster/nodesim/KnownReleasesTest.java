@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
@@ -53,6 +54,7 @@ class KnownReleasesTest {
   }
 
   @Test
+  @Tag("long")
   void founderThatIsLostAtOnce_canLeave_afterTheOthersHaveRestarted() {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
       loseAFounderAndRestartTheOthers(cluster);
@@ -68,6 +70,7 @@ class KnownReleasesTest {
   }
 
   @Test
+  @Tag("long")
   void recordingCluster_takesWrites_withoutAFounderThatIsLostAtOnce() {
     Map<String, Object> settings = Map.of(Recording.SETTING, true, StateDisk.SETTING, true);
     try (SteeredCluster cluster = new SteeredCluster(3, settings)) {
@@ -78,6 +81,7 @@ class KnownReleasesTest {
   }
 
   @Test
+  @Tag("long")
   void session_takesWrites_withoutAFounderThatIsLostAtOnce() {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
       loseAFounderAndRestartTheOthers(cluster);
@@ -100,6 +104,7 @@ class KnownReleasesTest {
   }
 
   @Test
+  @Tag("long")
   void newNode_joins_ifOnlyOneOfItsInitialNodesRemembersTheLostFounder() {
     try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
       Machine forgetful = cluster.node(1);

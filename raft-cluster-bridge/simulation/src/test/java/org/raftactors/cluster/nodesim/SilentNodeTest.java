@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
@@ -18,6 +19,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 
 /** A node falls silent while a client has more reads for it than fit its link. */
+@Tag("long")
 class SilentNodeTest {
 
   private static final String KEY = "k1";

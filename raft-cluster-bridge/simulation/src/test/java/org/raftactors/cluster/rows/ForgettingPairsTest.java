@@ -24,6 +24,7 @@ class ForgettingPairsTest {
 
   @ParameterizedTest
   @EnumSource(Mode.class)
+  @Tag("long")
   void letters_arriveOnceAndLeaveNoMarks(Mode mode) {
     int forgotten = 0;
     int reopened = 0;

@@ -27,6 +27,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -300,6 +301,7 @@ class ClientEngineTest {
   }
 
   @Test
+  @Tag("long")
   void proposal_isRejectedWithTheLastReason_ifNobodyLeads() {
     replica(ONE, message -> reject(message, Optional.empty()));
     // A pause leaves time for fewer attempts, or lets the deadline pass during an attempt.
@@ -445,6 +447,7 @@ class ClientEngineTest {
   }
 
   @Test
+  @Tag("long")
   void batchWithoutAnAnswer_isUnknownAtItsDeadline() {
     List<CompletionStage<ProposalResult<byte[]>>> answers =
         proposeTogether(

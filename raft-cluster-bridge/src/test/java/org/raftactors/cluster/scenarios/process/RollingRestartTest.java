@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -32,6 +33,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.support.formation.Membership;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 
+@Tag("long")
 class RollingRestartTest {
 
   private static final NodeId SECOND = new NodeId("n2");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +152,7 @@ class HostedRequestsTest {
   }
 
   @Test
+  @Tag("long")
   void restoredCluster_keepsIdsAndTheirLevel(@TempDir Path other) throws IOException {
     committed(client.proposeOnce("h", "h", RequestId.of("1", "")));
     try (InputStream stream = cluster.get("n1").node().backup(LONG)) {
@@ -168,6 +170,7 @@ class HostedRequestsTest {
 
   @Test
   @SuppressWarnings("deprecation") // released programs still call session()
+  @Tag("long")
   void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
     try (RealCluster brief = new RealCluster(other, "b").through(via())) {
       String settings =

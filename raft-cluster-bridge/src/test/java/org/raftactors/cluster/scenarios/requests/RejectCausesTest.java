@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -191,6 +192,7 @@ class RejectCausesTest {
   }
 
   @Test
+  @Tag("long")
   void idlePartition_serves_whileRequestsWaitForAFailedOne(@TempDir Path directory) {
     PartitionId failed = new PartitionId(2);
     try (RealCluster cluster = new RealCluster(directory, "n1")) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
@@ -49,6 +50,7 @@ class LeaderReadsTest {
   }
 
   @Test
+  @Tag("long")
   void follower_decidesAndWritesTheSame_whenItsRowsAreWrittenAtAnyTime() throws IOException {
     for (int seed = 0; seed < 30; seed++) {
       random = new SplittableRandom(seed);

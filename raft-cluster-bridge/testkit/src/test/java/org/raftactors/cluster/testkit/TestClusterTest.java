@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -29,6 +30,7 @@ class TestClusterTest {
   }
 
   @Test
+  @Tag("long")
   void cluster_survivesACutARestartAndALostDisk() {
     Path directory;
     try (TestCluster cluster = builder().start()) {
@@ -100,6 +102,7 @@ class TestClusterTest {
   }
 
   @Test
+  @Tag("long")
   void timeout_tellsWhatEachNodeWaitsFor(@TempDir Path directory) {
     Map<NodeId, Integer> roster = Map.of(N1, FreePorts.one(), new NodeId("n2"), FreePorts.one());
     TestNode alone = new TestNode(N1, roster, directory.resolve("n1"), ConfigFactory.empty());

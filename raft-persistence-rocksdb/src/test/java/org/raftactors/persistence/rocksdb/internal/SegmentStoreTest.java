@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
@@ -175,6 +176,7 @@ class SegmentStoreTest {
   }
 
   @Test
+  @Tag("long")
   void activeSegmentThatVanishes_closesTheStore_withoutARead() throws IOException {
     try (TestStore store = new TestStore(directory())) {
       write(store, "p", 1, 3);
@@ -203,6 +205,7 @@ class SegmentStoreTest {
   }
 
   @Test
+  @Tag("long")
   void dataFiles_stayFew_whenManySparseSegmentsAreMoved() {
     try (TestStore store = new TestStore(directory(), SMALL)) {
       for (int i = 1; i <= 40; i++) {
@@ -286,6 +289,7 @@ class SegmentStoreTest {
 
   /** {@code -Dsegments.scale=100} makes it a test of the bounds, with 4,000 persistence ids. */
   @Test
+  @Tag("long")
   void diskUse_staysBounded_whileSomeJournalsSleepAndOthersChurn() {
     int scale = Integer.getInteger("segments.scale", 1);
     int ids = 40 * scale;

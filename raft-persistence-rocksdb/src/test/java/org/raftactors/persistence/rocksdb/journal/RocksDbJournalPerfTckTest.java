@@ -21,6 +21,12 @@ public class RocksDbJournalPerfTckTest extends JavaJournalPerfSpec {
     return 1_000;
   }
 
+  /** Further rounds would only make the measurements more exact. */
+  @Override
+  public int measurementIterations() {
+    return 2;
+  }
+
   @Override
   public long awaitDurationMillis() {
     return TestSystems.CEILING.toMillis();

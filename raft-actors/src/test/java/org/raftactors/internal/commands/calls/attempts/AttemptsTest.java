@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PlainCodecs;
 import org.raftactors.internal.commands.calls.CallKind;
@@ -184,6 +185,7 @@ class AttemptsTest {
   }
 
   @Test
+  @Tag("long")
   void backlog_holdsUpNoOtherKindAndDrainsThroughAllPlacesForOldCalls() {
     provider = AttemptsTest::refuse;
     inherit("k", 20_000, Duration.ofHours(1));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ class SocketTest {
 
   @ParameterizedTest
   @CsvSource({"1, 0", "13, 12", "58, 44", "205, 119", "325, 119"})
+  @Tag("long")
   void establishedSocket_waitsForItsNextRetransmission_afterACut(int cut, int wait) {
     assertThat(socket.transmits()).isTrue();
 

@@ -33,6 +33,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -219,6 +220,7 @@ class BorrowedSnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void anotherNode_lendsItsOwn_whenOneEndsInTheMiddle() throws Exception {
     byte[] second = snapshot("c", 6);
     ActorRef<LendingMessage> ending = endingAfter(4, lender(snapshot("c", 5)));
