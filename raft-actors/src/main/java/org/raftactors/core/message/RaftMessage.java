@@ -5,8 +5,6 @@ package org.raftactors.core.message;
  * receiver are named by the envelope. Delivery is neither reliable nor ordered nor unique, and
  * nothing here needs it to be. Parts of snapshots travel as {@code SnapshotMessage}s.
  *
- * <p>CONTRIBUTING.md lists the places that a new message needs.
- *
  * <h2>A new message between replicas</h2>
  *
  * <p>Paths are below {@code org/raftactors}. Parts of snapshots travel as {@code SnapshotMessage}s
