@@ -48,7 +48,8 @@ import scala.Option;
  *
  * <p>A reset loses the messages in a connection, including those of the application. So it comes
  * only after 20 s without an answer, or after twice the pause that Pekko's failure detectors accept
- * if that is longer. If a node {@linkplain #ownActorSystem owns the actor system}, it comes after
+ * if that is longer. A pause of this process counts as part of a silence that began before it, but
+ * not of its last 6 s. If a node {@linkplain #ownActorSystem owns the actor system}, it comes after
  * 2.5 s, and after up to 6.5 s if silences recur. An attempt to connect is then ended after 1.5 s,
  * since TCP repeats it ever more rarely, too. {@link WatchedAddress} has the rule, and the times
  * below 6 s grow with a longer election timeout.
@@ -92,6 +93,7 @@ public final class ConnectionWatch implements Extension {
   private static final int CHECK_INCOMING_EVERY = 60;
 
   private final ActorSystem<?> system;
+  private final ProcessEnvironment process;
   private final RemotingSockets sockets;
   private final boolean isOn;
   private final Duration tick;
@@ -101,16 +103,19 @@ public final class ConnectionWatch implements Extension {
   private final ActorRef<Object> watcher;
   private volatile boolean isOwned;
 
-  // Only the actor uses the following two.
+  // Only the actor uses the following three.
 
   /** By their paths, which the answers repeat. */
   private final Map<String, Ping> unanswered = new HashMap<>();
 
   private long ticks;
+  private long tickedAt;
 
   private ConnectionWatch(ActorSystem<?> system) {
     this.system = system;
-    this.sockets = ProcessEnvironment.of(system).shared(RemotingSockets.class, ArterySockets::new);
+    this.process = ProcessEnvironment.of(system);
+    this.tickedAt = process.nanoTime();
+    this.sockets = process.shared(RemotingSockets.class, ArterySockets::new);
     this.isOn = sockets.areUsedBy(system);
     Config config = system.settings().config();
     this.tick = isOn ? tickOf(config) : SHORTEST_TICK;
@@ -217,6 +222,10 @@ public final class ConnectionWatch implements Extension {
   }
 
   private void onTick(ActorRef<Object> self) {
+    long now = process.nanoTime();
+    long missedTicks = (now - tickedAt) / tick.toNanos() - 1;
+    long leastTicks = isOwned ? 0 : ticksIfShared;
+    tickedAt = now;
     Set<Address> silent =
         watched.entrySet().stream()
             .filter(each -> each.getValue().awaitsAnswer())
@@ -226,8 +235,8 @@ public final class ConnectionWatch implements Extension {
     watched.forEach(
         (address, state) -> {
           int resets = state.resets();
-          List<Lane> lanes =
-              state.tick(found.getOrDefault(address, List.of()), isOwned ? 0 : ticksIfShared);
+          state.paused(missedTicks, leastTicks);
+          List<Lane> lanes = state.tick(found.getOrDefault(address, List.of()), leastTicks);
           if (resets == 0 && state.resets() > 0) {
             logger.info("{} does not answer, so remoting's connections to it are reset", address);
           }

@@ -10,9 +10,9 @@ import org.raftactors.internal.support.util.BackOff;
 
 /**
  * The rule of {@link ConnectionWatch} for one address: when to ping it, and which of its sockets to
- * reset. Time is counted in the ticks of the watch, so a pause of this process makes nobody look
- * silent. It belongs to the watch's actor, except for {@link #use} and {@link #isMarkDue}. Nothing
- * is durable.
+ * reset. Time is counted in the ticks of the watch, so a {@linkplain #paused pause} of this process
+ * alone makes nobody look silent. It belongs to the watch's actor, except for {@link #use} and
+ * {@link #isMarkDue}. Nothing is durable.
  *
  * <p>Each socket has its own time to bring an answer, which begins when it is found established. So
  * a long cut causes only one reset, and does not lengthen the back-off. Nor is a connection reset
@@ -63,7 +63,7 @@ final class WatchedAddress {
   private final long attemptTicks;
   private final AtomicLong bytesSinceAnswer = new AtomicLong();
   private volatile boolean isUsed = true;
-  private Map<Socket, Seen> seen = Map.of();
+  private Map<Socket, Seen> seen = new HashMap<>();
   private BackOff patience;
   private long now;
   private long usedAt;
@@ -129,7 +129,7 @@ final class WatchedAddress {
       hasAnswered = true;
       awaitsAnswer = false;
       resets = 0;
-      seen = Map.of();
+      seen.clear();
       bytesSinceAnswer.updateAndGet(bytes -> bytes % BYTES_PER_MARK);
     }
     isControlOverdue = awaitsAnswer && lane == Lane.CONTROL;
@@ -137,6 +137,19 @@ final class WatchedAddress {
 
   private long established() {
     return seen.values().stream().filter(each -> each.socket().isEstablished()).count();
+  }
+
+  /**
+   * Counts a pause of this process towards the least time of the sockets that were silent before
+   * it. Each of them still has the longest patience left, in which its answer can be read.
+   */
+  void paused(long missedTicks, long leastTicks) {
+    long earliest = now + patience.longest() - leastTicks;
+    seen.replaceAll(
+        (socket, state) -> {
+          long since = Math.max(earliest, state.since() - missedTicks);
+          return since < state.since() ? new Seen(state.socket(), since) : state;
+        });
   }
 
   /**

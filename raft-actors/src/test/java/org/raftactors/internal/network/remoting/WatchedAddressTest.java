@@ -202,6 +202,26 @@ class WatchedAddressTest {
     assertThat(ticksUntilReset(NONE)).isOne();
   }
 
+  /** The sockets are found in the third tick of the silence. */
+  @ParameterizedTest
+  @CsvSource({
+    "40, 5, 0, 38",
+    "40, 5, 10, 28",
+    "40, 5, 1000, 12",
+    "40, 35, 1000, 8",
+    "40, 2, 1000, 41",
+    "0, 5, 1000, 2"
+  })
+  void ownPause_shortensTheLeastTimeOfAnEarlierSilenceDownToSixSeconds(
+      int least, int silentTicks, int missedTicks, int ticksLeft) {
+    leastTicks = least;
+    run(silentTicks, NONE);
+
+    watched.paused(missedTicks, leastTicks);
+
+    assertThat(ticksUntilReset(NONE)).isEqualTo(ticksLeft);
+  }
+
   @Test
   void oneDeadConnectionOfTwo_isNoticed() {
     assertThat(ticksUntilReset(Set.of(Lane.MESSAGES))).isEqualTo(7);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.faults.Outage;
 import org.raftactors.cluster.nodesim.judges.Healing;
@@ -67,6 +68,42 @@ class SharedConnectionsTest {
 
       assertThat(cluster.await(in(at, () -> at.client("k").propose("k", "k a")), 1))
           .isInstanceOf(ProposalResult.Committed.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {13, 100})
+  void client_healsSoonAfterItsOwnPause_whenAFirewallHasForgottenItBefore(int seconds) {
+    try (CountingCluster cluster = new CountingCluster(1, OWNERS)) {
+      RemoteProcess at = cluster.remote();
+      cluster.pass(5);
+      cluster.site.network().forget(Set.of(at.host()), Set.of(cluster.first().name()));
+      cluster.pass(3);
+
+      at.process().pause();
+      cluster.pass(seconds);
+      at.process().resume();
+      cluster.world.runFor(Network.HEALS_WITHIN);
+
+      assertThat(cluster.await(in(at, () -> at.client("k").propose("k", "k a")), 1))
+          .isInstanceOf(ProposalResult.Committed.class);
+    }
+  }
+
+  /** The client has found the node silent before its pause, and the node answers 4 s after it. */
+  @Test
+  void client_resetsNothing_whenTheNodeAnswersSoonAfterAPauseOfBoth() {
+    try (CountingCluster cluster = new CountingCluster(1, OWNERS)) {
+      RemoteProcess at = cluster.remote();
+      cluster.pass(5);
+      cluster.first().process().process().pause();
+      cluster.pass(3);
+
+      at.process().pause();
+      cluster.pass(100);
+      at.process().resume();
+
+      assertThat(resetsInAPause(cluster, 4)).isZero();
     }
   }
 
