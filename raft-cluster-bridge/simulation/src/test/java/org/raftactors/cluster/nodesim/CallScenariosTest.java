@@ -67,7 +67,8 @@ class CallScenariosTest {
         "calls: thread has ignored its interrupt",
         "calls: all places taken",
         CallLoad.EXPLAINED,
-        CallLoad.DRAINED),
+        CallLoad.DRAINED,
+        CallLoad.HELD_BACK),
     /** A backup has a backlog, and its restored cluster makes further calls. */
     RESTORE(CallLoad.HOLD_EXPLAINED, CallHistory.ANSWERED + CallHistory.INHERITED),
     RECOVERY(CallHistory.ANSWERED + CallHistory.INHERITED),
@@ -99,6 +100,7 @@ class CallScenariosTest {
       return new Schedule(seed, OnDisk.of(shape), rounds, steps)
           .with(Map.of(Bank.SETTING, true, Recording.SETTING, true, WithCalls.SETTING, true))
           .with(Map.of(NodeConfiguration.NEWEST_LEVEL, true, CallLoad.OUTAGE, this == FAULTS))
+          .with(Map.of(CallLoad.FAILING_KEY, this == FAULTS))
           .with(Map.of(BadCustomers.SETTING, this == CUSTOMERS))
           .with(Map.of(CallOperator.SETTING, this == OPERATED))
           .with(Map.of(Provider.RATE, this == OPERATED ? 6 : 0));

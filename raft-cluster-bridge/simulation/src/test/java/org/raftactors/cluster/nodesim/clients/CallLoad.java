@@ -18,6 +18,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.CallHistory.Call;
+import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.internal.support.format.Feature;
@@ -30,6 +31,12 @@ public final class CallLoad {
 
   /** Decides whether a run ends with an outage of the provider, which is otherwise drawn. */
   public static final String OUTAGE = "simulation.last-outage-of-the-provider";
+
+  /** Lets a run end with an outcome for a key whose scheduled command throws. */
+  public static final String FAILING_KEY = "simulation.last-outcome-at-a-failing-key";
+
+  /** Counts the runs in which that outcome has had to wait. */
+  public static final String HELD_BACK = "calls: outcome held back at a failing key";
 
   /** Counts the runs in which {@code explain} has described the backlog of an outage. */
   public static final String EXPLAINED = "calls: outage explained";
@@ -183,6 +190,34 @@ public final class CallLoad {
       unused = demandDrain(backups);
     }
     demand("explain still reports calls", List::isEmpty);
+    if (mayCall && (boolean) site.shape().settings().getOrDefault(FAILING_KEY, false)) {
+      answerAFailingKey();
+    }
+  }
+
+  /**
+   * A failing key gets no attempts, so the key must begin to fail during an attempt. The handler
+   * answers at its timeout, after at least a second. The operator must then repair the key's pair.
+   */
+  private void answerAFailingKey() {
+    NodeProcess at = calls.anyNode();
+    if (at == null) {
+      return;
+    }
+    Runnable end = provider.suffer(ProviderFault.HANDLER_ANSWERS_INTERRUPTS, 100);
+    String account = Bank.ACCOUNTS.get(random.nextInt(Bank.ACCOUNTS.size()));
+    Order order = new Order(account, Order.Kind.CALL, payments.newId(), 0, anyKind());
+    calls.watch(payments.send(at, order));
+    calls.await(() -> history.of(order).filter(Call::wasAttempted).isPresent(), ANSWER);
+    Order bad = payments.sendBy(Flaw.Route.SCHEDULED_COMMAND, at, account, account);
+    Flaw throwing = new Flaw(Flaw.Kind.THROWING_LATE, Duration.ZERO, Flaw.Activity.COMPUTES);
+    payments.money().spoil(bad, throwing);
+    calls.world.runFor(Provider.LONGEST_ATTEMPT.plusSeconds(2));
+    end.run();
+    payments.money().flaws().fix(bad);
+    if (history.of(order).filter(call -> call.wasAnswered() && call.isOwed()).isPresent()) {
+      calls.world.count(HELD_BACK);
+    }
   }
 
   private void demandResumption() {

@@ -93,6 +93,10 @@ public final class CallHistory {
       return attempts > 0;
     }
 
+    public boolean wasAnswered() {
+      return !answers.isEmpty();
+    }
+
     /** Tells whether the call may still have its row. */
     boolean mayBePending() {
       return end == null && cancellation == null && !wasGone;
