@@ -87,6 +87,17 @@ final class Shelves implements DiskMachine<String, String, String> {
     };
   }
 
+  /**
+   * Makes requests that only look up a name which no cache has, and catch each exception. A failed
+   * read of the disk then happens where the application hides it.
+   */
+  static LoadGenerator<String, String> carelessLoad() {
+    return (random, number) -> {
+      String request = oneOf(KEYS, random) + ";getOrGuess " + HEX.toHexDigits(number);
+      return random.nextBoolean() ? Operation.command(request) : Operation.query(request);
+    };
+  }
+
   private static String write(RandomGenerator random, int number) {
     return switch (random.nextInt(12)) {
       case 0 -> "delete " + oneOf(NAMES, random);

@@ -50,6 +50,10 @@ class StateOnDiskTest {
     @Override
     public void run() {
       playShortRuns(1, 60);
+      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.carelessLoad()))
+          .faults(FAILING_DISKS)
+          .seeds(1, 20)
+          .run();
     }
   }
 
