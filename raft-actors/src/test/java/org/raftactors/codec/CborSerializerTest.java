@@ -91,12 +91,12 @@ class CborSerializerTest {
         .hasMessageContaining("replyTo");
   }
 
-  /** The present place of a class that was released as {@link Describe}. */
+  /** The present place of a class that was released under another name. */
   record Moved(String text) {}
 
   @Test
   void movedClass_keepsItsNameBesideTheBytes() {
-    String name = Describe.class.getName();
+    String name = "old.Name";
     ActorTestKit moved =
         ActorTestKit.create(
             ConfigFactory.parseString(

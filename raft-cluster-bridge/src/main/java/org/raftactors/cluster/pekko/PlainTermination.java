@@ -7,6 +7,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SystemGuardian;
 
@@ -17,10 +18,17 @@ import org.apache.pekko.actor.SystemGuardian;
  * reason before the cluster's actors stop. It also installs the {@link RemotingShutdownDeadline}.
  */
 public final class PlainTermination extends AbstractExtensionId<PlainTermination>
-    implements Extension {
+    implements Extension, ExtensionIdProvider {
 
+  private static final PlainTermination ID = new PlainTermination();
   private static final String EXIT_WHEN_DOWNED =
       "reason-overrides.\"org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$\".exit-jvm";
+
+  /** Copied settings list the extension a second time, and Pekko starts it once for each id. */
+  @Override
+  public PlainTermination lookup() {
+    return ID;
+  }
 
   @Override
   public PlainTermination createExtension(ExtendedActorSystem system) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.internal.runtime.explain.FactsFormat;
 import org.raftactors.cluster.internal.runtime.explain.NodeFacts;
+import org.raftactors.fixtures.RecordSamples;
 
 /**
  * All messages that travel as CBOR, and the facts of a node, stay readable in both directions. A

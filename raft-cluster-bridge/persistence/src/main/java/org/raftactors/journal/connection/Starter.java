@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.journal.pekko.SingletonProxies;
@@ -17,13 +18,21 @@ import org.slf4j.LoggerFactory;
  * start of the actor system. The plugins start too late for that, since Pekko makes them when the
  * first entity needs them.
  */
-public final class Starter extends AbstractExtensionId<Starter> implements Extension {
+public final class Starter extends AbstractExtensionId<Starter>
+    implements Extension, ExtensionIdProvider {
 
+  private static final Starter ID = new Starter();
   private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
   private static final String START = JournalSettings.PATH + ".start-with-actor-system";
 
   /** Pekko makes the extension. */
   public Starter() {}
+
+  /** Copied settings list the extension a second time, and Pekko starts it once for each id. */
+  @Override
+  public Starter lookup() {
+    return ID;
+  }
 
   @Override
   public Starter createExtension(ExtendedActorSystem system) {
