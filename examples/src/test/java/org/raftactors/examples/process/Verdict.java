@@ -34,6 +34,18 @@ final class Verdict {
    * @param others number of further commands, each of which must have been applied exactly once
    */
   static Map<String, Long> check(ProcessCluster cluster, List<Attempt> attempts, int others) {
+    long applied = checkWrites(cluster, attempts);
+    List<JsonNode> digests = cluster.awaitAgreement();
+    long commands = digests.stream().mapToLong(digest -> digest.get("commands").asLong()).sum();
+    assertThat(commands)
+        .as("commands in all partitions, %s, against keys written", digests)
+        .isEqualTo(applied + others);
+    return attempts.stream()
+        .collect(Collectors.groupingBy(Verdict::summary, TreeMap::new, Collectors.counting()));
+  }
+
+  /** Checks only the writes, and returns how many were applied. The partitions may have changed. */
+  static long checkWrites(ProcessCluster cluster, List<Attempt> attempts) {
     Set<String> places = new HashSet<>();
     for (Attempt attempt : attempts) {
       if (attempt.outcome() == Attempt.Outcome.ACKNOWLEDGED) {
@@ -43,18 +55,10 @@ final class Verdict {
       }
     }
     // Unsent writes are not read. If one was applied, the count of commands is too high.
-    long applied =
-        attempts.parallelStream()
-            .filter(attempt -> attempt.outcome() != Attempt.Outcome.NOT_SENT)
-            .filter(attempt -> checkOne(cluster, attempt))
-            .count();
-    List<JsonNode> digests = cluster.awaitAgreement();
-    long commands = digests.stream().mapToLong(digest -> digest.get("commands").asLong()).sum();
-    assertThat(commands)
-        .as("commands in all partitions, %s, against keys written", digests)
-        .isEqualTo(applied + others);
-    return attempts.stream()
-        .collect(Collectors.groupingBy(Verdict::summary, TreeMap::new, Collectors.counting()));
+    return attempts.parallelStream()
+        .filter(attempt -> attempt.outcome() != Attempt.Outcome.NOT_SENT)
+        .filter(attempt -> checkOne(cluster, attempt))
+        .count();
   }
 
   /** The outcome, and for one that needs explaining, what was said, without its numbers. */

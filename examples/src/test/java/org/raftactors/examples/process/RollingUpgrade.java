@@ -1,0 +1,339 @@
+package org.raftactors.examples.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.raftactors.examples.kv.CountingClient;
+import org.raftactors.examples.released.Released;
+import org.raftactors.testkit.ports.FreePorts;
+
+/**
+ * Upgrades the key-value nodes of an earlier release under load, as the manual says, and takes
+ * nodes back on the way.
+ *
+ * <p>{@link UpgradeOfStateInMemoryIT} and {@link UpgradeOfStateOnDiskIT} share the work. Together,
+ * they take each release through all six changes that a node can make beside two other nodes. From
+ * 0.4.0 on, one of them adds a client and an archive, and they take turns at that.
+ */
+final class RollingUpgrade {
+
+  static final Path NEW = Path.of("bin", "kv-node");
+  static final int NEW_LEVEL = 8;
+
+  /** Between two writes through a node. The test is long, and each write is read back. */
+  static final Duration PAUSE = Duration.ofMillis(150);
+
+  /**
+   * Each step names the node that changes to the other release. In all lists of steps, a node is
+   * upgraded beside two old nodes, beside an old and a new node, and beside two new nodes. In this
+   * list, a node also goes back beside each of these combinations.
+   */
+  static final List<Integer> BACK_BESIDE_ALL = List.of(1, 1, 2, 3, 2, 1, 2, 3, 3);
+
+  /** A node goes back beside an old and a new node. */
+  static final List<Integer> BACK_BESIDE_BOTH_RELEASES = List.of(1, 2, 1, 3, 1);
+
+  /** A node goes back beside two old nodes, and another node beside two new nodes. */
+  static final List<Integer> BACK_BESIDE_ONE_RELEASE = List.of(1, 1, 2, 3, 1, 3, 3);
+
+  private final ProcessCluster cluster;
+  private final EarlierRelease release;
+  private final String kind;
+  private final boolean forgetsResults;
+  private final Services services;
+  private final Set<NodeProcess> upgraded = new HashSet<>();
+  private final Set<String> excusedErrors = new HashSet<>();
+  private int adds;
+
+  /** Takes the {@code cluster-kind}, which is empty for state in memory. */
+  RollingUpgrade(ProcessCluster cluster, EarlierRelease release, String kind) {
+    this.cluster = cluster;
+    this.release = release;
+    this.kind = kind;
+    this.forgetsResults = release == EarlierRelease.THIRD && !kind.isEmpty();
+    this.services = new Services(cluster);
+  }
+
+  /** Takes the steps while callers write through all nodes. */
+  void run(List<Integer> steps) throws Exception {
+    startOldNodes();
+    List<Attempt> attempts;
+    try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
+      load.awaitProgress(cluster.nodes(), 10);
+      for (int number : order(steps)) {
+        step(number, load);
+      }
+      if (release != EarlierRelease.FIRST) {
+        assertAddsApplyOnce();
+        assertAddsApplyOnce();
+      } else {
+        assertDrain();
+      }
+      load.awaitProgress(cluster.nodes(), 10);
+      attempts = load.stop();
+    }
+    assertNoLossAndNoError(attempts, adds);
+  }
+
+  /**
+   * Also has a log archive and an old client without a replica, and raises the level at the end.
+   */
+  void runWithClientAndArchive() throws Exception {
+    Path archive = Files.createDirectories(cluster.file("archive"));
+    startOldNodes(
+        "-Draft-actors.log-archive.directory=" + archive, "-Draft-actors.log-archive.every=2s");
+    NodeProcess client = startClient();
+    List<Attempt> attempts;
+    try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
+      for (int number : order(BACK_BESIDE_BOTH_RELEASES)) {
+        awaitProgress(client, archive);
+        if (release.level() < NEW_LEVEL) {
+          assertThat(services.ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
+        }
+        step(number, load);
+      }
+      if (release.level() < NEW_LEVEL) {
+        raiseLevel();
+      }
+      awaiting("the new level in the table")
+          .untilAsserted(
+              () -> assertThat(admin(0, "nodes")).contains("level of the cluster: " + NEW_LEVEL));
+      assertAddsApplyOnce();
+      awaitProgress(client, archive);
+      load.awaitProgress(cluster.nodes(), 10);
+      attempts = load.stop();
+    }
+    assertNoLossAndNoError(attempts, adds + Integer.parseInt(services.ask(client, "/stop")));
+    Programs.Result check =
+        Programs.run(
+            Map.of("JAVA_OPTS", SharedClasses.options()),
+            "bin/kv-admin",
+            "log-archive",
+            "check",
+            "--from",
+            archive.toString());
+    assertThat(check.status()).as(check.output()).isZero();
+  }
+
+  private void startOldNodes(String... options) throws Exception {
+    List<String> all = new ArrayList<>(List.of(options));
+    if (!kind.isEmpty()) {
+      all.add("-Draft-actors.node.cluster-kind=" + kind);
+    }
+    for (NodeProcess node : cluster.nodes()) {
+      node.install(release.script());
+      node.javaOptions(all.toArray(String[]::new));
+    }
+    cluster.startAll();
+  }
+
+  /** The nodes take turns from release to release, so that each node has each part in the steps. */
+  private List<Integer> order(List<Integer> steps) {
+    return steps.stream().map(number -> (number - 1 + release.level()) % 3 + 1).toList();
+  }
+
+  private void raiseLevel() {
+    // From 0.6.0 on, a cluster begins at its release's level. Before, the archive has raised it.
+    int level = release.compareTo(EarlierRelease.SIXTH) >= 0 ? release.level() : 5;
+    awaiting("the hint at the new level")
+        .untilAsserted(
+            () ->
+                assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
+                    .contains("is at format level " + level, "raise-level " + NEW_LEVEL));
+    awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
+  }
+
+  private NodeProcess startClient() throws Exception {
+    int http = FreePorts.one();
+    List<String> arguments = new ArrayList<>(List.of("" + http));
+    for (int number = 1; number <= 3; number++) {
+      arguments.add("n%d@%s:%d".formatted(number, ProcessCluster.HOST, cluster.port(number)));
+    }
+    NodeProcess client = cluster.process("client", ProcessCluster.HOST, http, arguments, "client");
+    String classPath = "target/test-classes:" + release.classPath() + ":" + release.examples();
+    client.install(services.script("client", classPath, CountingClient.class));
+    client.start();
+    return client;
+  }
+
+  /** Waits for further increments of the client, and for a new restore point. */
+  private void awaitProgress(NodeProcess client, Path archive) {
+    Instant now = Instant.now();
+    int before = Integer.parseInt(services.ask(client, "/count"));
+    awaiting("further increments")
+        .until(() -> Integer.parseInt(services.ask(client, "/count")) > before + 1);
+    awaiting("a restore point after " + now)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        Released.endsOfPeriods(
+                            admin(0, "log-archive", "status", "--from", archive.toString())))
+                    .anyMatch(now::isBefore));
+  }
+
+  private void step(int number, Workload load) throws Exception {
+    // A request id raises the level once all nodes are upgraded, which ends the way back.
+    if (release != EarlierRelease.FIRST && upgraded.size() < 3) {
+      assertAddsApplyOnce();
+    }
+    exchange(number, load);
+    assertLevels();
+    // Nodes cannot tell releases of one level apart, so those must read all that they are sent.
+    if (!upgraded.contains(cluster.node(number)) && release.level() < NEW_LEVEL) {
+      excuseMessagesForTheFormerProcess(cluster.node(number), load);
+    }
+  }
+
+  private void assertNoLossAndNoError(List<Attempt> attempts, int otherWrites) throws IOException {
+    System.err.println(release + ": " + Verdict.check(cluster, attempts, otherWrites));
+    for (NodeProcess node : cluster.nodes()) {
+      assertThat(node.output().lines().filter(line -> line.contains(" ERROR ")))
+          .as("the errors of %s", node)
+          .isSubsetOf(excusedErrors);
+    }
+  }
+
+  /**
+   * Until the other nodes have heard a node that has gone back, they take it for its former
+   * process, and may send it messages that it cannot read. After that, no such message is excused.
+   */
+  private void excuseMessagesForTheFormerProcess(NodeProcess back, Workload load) throws Exception {
+    for (NodeProcess node : upgraded) {
+      awaiting(node + " hears the release of " + back)
+          .untilAsserted(
+              () ->
+                  assertThat(Admin.at(List.of(node), 0, "nodes"))
+                      .containsPattern(rowOf(back, release.level())));
+    }
+    load.awaitProgress(cluster.nodes(), 5);
+    back.output()
+        .lines()
+        .filter(line -> line.contains("Failed to deserialize message"))
+        .forEach(excusedErrors::add);
+  }
+
+  private static String rowOf(NodeProcess node, int level) {
+    return "%s +\\S+ +up +%d ".formatted(node, level);
+  }
+
+  private void exchange(int number, Workload load) throws Exception {
+    NodeProcess node = cluster.node(number);
+    List<NodeProcess> others = cluster.others(node);
+    awaiting(node + " takes a snapshot for the other release to read")
+        .until(() -> cluster.client.post(node, "/raft/snapshot?partition=1").status() == 200);
+    if (!upgraded.isEmpty()) {
+      admin(0, "ready", "--without", node.id(), "--wait", "60");
+    }
+    assertThat(node.terminate()).isZero();
+    load.awaitProgress(others, 5);
+    if (upgraded.add(node)) {
+      node.install(NEW);
+    } else {
+      assertThat(admin(1, "ready", "--without", others.get(0).id())).isNotEmpty();
+      upgraded.remove(node);
+      if (release == EarlierRelease.FIRST) {
+        Path data = cluster.dataDir(number);
+        Files.move(data.resolve("snapshots"), Path.of(data + "-snapshots"));
+      }
+      node.install(release.script());
+    }
+    node.start();
+    cluster.awaitReady(node);
+    load.awaitProgress(cluster.nodes(), 5);
+  }
+
+  /** Sends one new addition, and retries all additions so far through each node. */
+  private void assertAddsApplyOnce() {
+    adds++;
+    for (NodeProcess node : cluster.nodes()) {
+      for (int i = 1; i <= adds; i++) {
+        Map<String, String> id = Map.of("Idempotency-Key", "add-" + i);
+        Reply reply =
+            awaiting("an answer to " + id)
+                .until(
+                    () -> cluster.client.post(node, "/kv/total/add", "{\"by\":1}", id),
+                    each -> each.status() == 200 || each.status() == 410);
+        // On disk, release 0.3.0 forgets results at a restart. The next sum still shows a doubled
+        // add.
+        if (!forgetsResults || reply.status() == 200) {
+          assertThat(reply.body()).as("%s through %s", id, node).contains("\"value\":" + i + ",");
+        }
+      }
+    }
+  }
+
+  /** The table names each node's release, and a drain is refused as long as a node runs 0.1.0. */
+  private void assertLevels() throws InterruptedException {
+    if (upgraded.isEmpty()) {
+      return;
+    }
+    for (NodeProcess node : cluster.nodes()) {
+      String row = rowOf(node, upgraded.contains(node) ? NEW_LEVEL : release.level());
+      awaiting("the level of " + node)
+          .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
+    }
+    List<NodeProcess> old =
+        cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
+    if (!old.isEmpty() && release != EarlierRelease.FIRST && release.level() < NEW_LEVEL) {
+      for (NodeProcess node : upgraded) {
+        awaiting("a refusal of the new level")
+            .untilAsserted(
+                () -> {
+                  assertThat(Admin.at(List.of(node), 0, "nodes"))
+                      .containsPattern(rowOf(old.get(0), release.level()));
+                  assertThat(Admin.at(List.of(node), 1, "raise-level", "" + NEW_LEVEL))
+                      .contains("node " + old.get(0) + " reads up to " + release.level());
+                });
+      }
+    }
+    if (!old.isEmpty() && release == EarlierRelease.FIRST) {
+      awaiting("a refusal that names " + old)
+          .untilAsserted(
+              () -> assertThat(admin(1, "drain", "n2")).contains("Nodes to upgrade: " + old));
+      awaiting("an addition is refused")
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          cluster
+                              .client
+                              .post(upgraded.iterator().next(), "/kv/n/add", "{\"by\":1}", Map.of())
+                              .body())
+                      .contains("upgrade-required"));
+    }
+  }
+
+  private void assertDrain() throws InterruptedException {
+    NodeProcess drained = cluster.awaitLeader(cluster.nodes(), 1);
+    assertThat(admin(0, "drain", drained.id(), "--wait", "60"))
+        .contains(drained + " leads no partition");
+    awaiting("one other node answers as the leader")
+        .untilAsserted(
+            () ->
+                assertThat(cluster.nodes())
+                    .filteredOn(
+                        node ->
+                            cluster.client.get(node, "/health/leader?partition=1").status() == 200)
+                    .hasSize(1)
+                    .doesNotContain(drained));
+    assertThat(admin(0, "nodes")).contains("drained", "level of the cluster: 0");
+    assertThat(admin(1, "ready", "--without", "n9", "--wait", "600"))
+        .contains("there is no node n9");
+    assertThat(cluster.client.get(drained, "/cluster/ready?without=n1&without=n2").status())
+        .isEqualTo(503);
+    assertThat(cluster.client.get(drained, "/cluster/ready?witout=n1").status()).isEqualTo(400);
+  }
+
+  private String admin(int status, String... arguments) throws InterruptedException {
+    return Admin.at(cluster.nodes(), status, arguments);
+  }
+}
