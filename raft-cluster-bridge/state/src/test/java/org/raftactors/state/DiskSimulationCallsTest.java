@@ -186,6 +186,7 @@ class DiskSimulationCallsTest {
     var endless =
         simulation(DiskSimulationCallsTest::plain, (call, it) -> new Told(call.key(), "again"));
 
-    assertThatThrownBy(endless.operations(1)::run).hasMessageContaining("without end");
+    assertThatThrownBy(endless.faults().replicas(1).operations(1)::run)
+        .hasMessageContaining("without end");
   }
 }
