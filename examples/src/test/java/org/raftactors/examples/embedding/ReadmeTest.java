@@ -199,9 +199,8 @@ class ReadmeTest {
     String journal = versionOf("pekko.lowest-for-journal");
     String highest = versionOf("pekko");
     assertThat(Files.readString(PROJECT.resolve("README.md")).replace('\n', ' '))
-        .contains("works with Pekko " + minor(lowest) + " or a later")
-        .contains("journal with Pekko " + minor(journal) + " or a later")
-        .contains("tested up to Pekko " + minor(highest) + ".");
+        .contains("works with Pekko %s, %s and %s,".formatted(lowest, journal, highest))
+        .contains("journal with Pekko %s and %s.".formatted(journal, highest));
     assertThat(Files.readString(MANUAL.resolve("dependencies.md")))
         .contains(artifact("pekko-bom_2.13", "pekko"), "pekko-bom_2.13:" + highest)
         .contains("| Pekko | " + minor(lowest) + " or a later", "persistence` | " + minor(journal))

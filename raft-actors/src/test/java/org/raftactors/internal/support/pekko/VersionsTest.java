@@ -98,9 +98,9 @@ class VersionsTest {
     assertThat(FoundPekko.HERE.version()).startsWith("1." + Versions.NEWEST_PEKKO + ".");
     assertThat(Files.readString(Path.of("../README.md")).replace('\n', ' '))
         .contains(
-            "works with Pekko 1.%d or a later 1.x".formatted(FoundPekko.LOWEST_MINOR),
-            "journal with Pekko 1.%d or a later 1.x".formatted(Versions.PEKKO_OF_JOURNAL),
-            "tested up to Pekko 1.%d.".formatted(Versions.NEWEST_PEKKO),
+            "works with Pekko 1.%d.".formatted(FoundPekko.LOWEST_MINOR),
+            "journal with Pekko 1.%d.".formatted(Versions.PEKKO_OF_JOURNAL),
+            " and 1.%d.".formatted(Versions.NEWEST_PEKKO),
             "Jackson 2.%d or a later 2.x, or Jackson 2.%d with Pekko 1.%d."
                 .formatted(
                     Versions.JACKSON, Versions.JACKSON_OF_LOWEST_PEKKO, FoundPekko.LOWEST_MINOR));
