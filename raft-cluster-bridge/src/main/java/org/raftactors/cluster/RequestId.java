@@ -32,6 +32,9 @@ import org.raftactors.internal.support.util.Hashes;
  * format level 4, or if its command is within 85 bytes of {@code
  * raft-actors.partition.max-entry-bytes}. Two keys with the same hash then share their ids and
  * timers.
+ *
+ * <p>A retry does not let the id's time begin anew if its command is within those 85 bytes, or if a
+ * split has separated the keys of its batch.
  */
 public final class RequestId {
   private final String text;

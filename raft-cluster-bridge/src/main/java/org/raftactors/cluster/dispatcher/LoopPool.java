@@ -19,6 +19,11 @@ import org.raftactors.internal.support.loop.Loops;
  *
  * <p>A hanging disk stops the state machines of many partitions at once, and each of them stops a
  * loop again. So after a rescue, the watcher looks every millisecond at first.
+ *
+ * <p>Each call of a state machine that hangs keeps a thread, and a loop replaces up to 128 such
+ * threads. If more calls hang, the node's other state machines can stop too, until a call returns.
+ * The replicas still send heartbeats, vote and store their logs, and they hand over their
+ * leaderships after {@code apply-stall-timeout}.
  */
 final class LoopPool extends AbstractExecutorService {
 

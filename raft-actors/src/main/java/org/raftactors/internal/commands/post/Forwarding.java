@@ -14,6 +14,10 @@ import org.raftactors.core.post.Letter;
 /**
  * Finds the busy pairs of a node whose letters are nearly all caused by other letters. If such
  * pairs form a ring, their letters probably go round without end. Thread-safe; nothing is durable.
+ *
+ * <p>A ring is found only if each of its pairs passes on about one letter a second, and at most a
+ * tenth of its letters come from callers. A node watches about 1,500 pairs. The pairs of an {@code
+ * Outbox} are not watched, and cannot be held.
  */
 public final class Forwarding {
 

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>What may work gets only a warning, once in a JVM. That is a later minor version of Pekko than
  * the tested one, which keeps Pekko's API but may change its internals, and a mix of Jackson's
  * versions that passes a trial.
+ *
+ * <p>The check cannot see mixed versions of Pekko's modules within one fat jar.
  */
 public final class Versions {
 

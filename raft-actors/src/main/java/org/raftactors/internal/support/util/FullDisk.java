@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
  * system, so the free space decides, as in the journal and the state store. It must be measured
  * where the write fails, because the cleanup after the failure frees space. The result travels as
  * English text, since other nodes get only the text, and earlier releases look for these words.
+ *
+ * <p>An exhausted quota leaves free space, so it counts as a full disk only if the operating system
+ * reports its errors in English.
  */
 public final class FullDisk {
 

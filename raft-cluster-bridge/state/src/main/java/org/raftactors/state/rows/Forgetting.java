@@ -17,6 +17,8 @@ import org.raftactors.core.post.Packet;
  * nothing unless its mark is as the sweep has seen it. Replicas must decide alike, so these rules
  * can never change.
  *
+ * <p>A message from a leader whose clock was ahead keeps its marks until that time has come.
+ *
  * @param floor gives the partition's floor
  * @param setFloor replaces the floor in the open batch, which stores it together with the rows
  */

@@ -14,6 +14,11 @@ import java.util.Set;
  * <p>A failed attempt keeps its place for another second, which bounds the attempts that a dead
  * provider gets. Each success frees one such place early, so that occasional failures do not slow a
  * provider that works. Belongs to a {@link CallSchedule}.
+ *
+ * <p>A node cannot tell which calls will fail before their keys have failed. Five keys that begin
+ * to hang together can therefore fill all of 16 places for one timeout, and for another minute if
+ * their handler ignores it. In return for that bound, one busy key gets only half of the places. A
+ * call that has waited for more than a minute takes turns with the other keys of its kind and age.
  */
 final class Places {
 

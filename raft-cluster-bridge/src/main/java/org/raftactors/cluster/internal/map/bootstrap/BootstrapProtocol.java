@@ -59,6 +59,10 @@ import org.raftactors.cluster.internal.support.settings.ClusterKind;
  * become active. Among active nodes with different records, the one gives way that is not
  * <em>confirmed</em> by a majority of its own cluster, to one that is; where neither is, both go
  * on, and the partitions drop each other's messages.
+ *
+ * <p>If a new node has both the id and the address of a node of another cluster, that cluster's
+ * messages suggest that it has the wrong disk. It exits with code 78 unless it hears from a
+ * majority of its initial nodes, or starts its replicas, within 3 s.
  */
 public final class BootstrapProtocol implements ClusterEntry {
 

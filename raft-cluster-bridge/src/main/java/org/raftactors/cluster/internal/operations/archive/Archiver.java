@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A cluster that runs on copies of all disks has the id of its original. Its archiver would join
  * two histories in one chain, so it leaves an archive alone that is ahead of the cluster.
+ *
+ * <p>A crash during an upload can leave one segment and one base until they are pruned, because the
+ * next archiver cannot know that no other archiver uses them.
  */
 final class Archiver implements LogCopy.Sink {
 

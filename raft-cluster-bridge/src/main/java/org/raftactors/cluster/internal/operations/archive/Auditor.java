@@ -30,6 +30,15 @@ import org.slf4j.LoggerFactory;
  * Finds out whether the store still has what the newest table needs. An audit lists these objects,
  * which shows all that are lost, empty or rewritten. It reads the rewritten objects, and some
  * others in turn. One audit runs at a time, and nothing is durable.
+ *
+ * <p>Of the objects that were not rewritten since the last audit that needed them, an audit reads
+ * only 64 segments and 64 bases, and each new archiver begins again with the newest segments.
+ * Beyond 4 MiB of each kind, it reads only their beginnings. Audits are rarer if they list more
+ * than 48,000 names, or keep finding losses.
+ *
+ * <p>The archiver also looks every hour for the bases of the partitions that it has seen end within
+ * half of {@code keep}. The finding {@code log-archive-gap} misses the loss of any other object,
+ * although older points may need that object.
  */
 final class Auditor {
 

@@ -13,6 +13,10 @@ import org.raftactors.internal.support.memory.HeapShare;
 /**
  * The names of one cluster's objects, of which only a limited number is in memory. If all names
  * fit, the store is listed once. Otherwise each pass lists it again. Belongs to one thread.
+ *
+ * <p>The names take at most their share of the heap, at about 200 bytes each, if the store
+ * overrides {@code forEachName}. Several passes delay the first point after a change of leader. The
+ * commands for operators hold all names instead, at about 300 bytes each.
  */
 final class Inventory {
 
