@@ -242,6 +242,15 @@ public final class Calls<C> {
    * Sets the limits of the kind that was added last. Without this, they are 16 attempts and 30
    * seconds.
    *
+   * <p>A key gets a place only while it holds fewer than are free, so it has at most 8 of 16.
+   * Retries get at least every fourth start. They include all calls of a key whose last attempt has
+   * failed, and calls that have waited on disk. For a retry, only the free places among the three
+   * quarters for retries count, so the retries of one key have at most 6 of 16.
+   *
+   * <p>Once 128 threads of a kind have lost their places and still hang, further ones keep theirs.
+   * Once {@code apply} has thrown at 256 outcomes of a kind in a partition, a node starts one
+   * attempt a second for all such partitions. Each accepted outcome makes up for one refusal.
+   *
    * @param attempts the most attempts of this kind that run at once on each node, from 1 to 10,000.
    *     One key gets at most half of them, rounded up, and retries get three quarters. A large
    *     request counts as several attempts, so that running requests fit a 32nd of the heap
