@@ -66,62 +66,6 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
     BiConsumer<M, List<C>> atRest) {
 
   /**
-   * A plan with plain proposals and reads alone.
-   *
-   * @param codecs of the state machine
-   * @param machines makes, for each replica of a run, what makes its state machines: fresh ones, or
-   *     such as find what the one before has stored
-   * @param replicas number of replicas
-   * @param clients number of clients that work at the same time
-   * @param operations number of operations that all of them do together
-   * @param load makes the operations
-   * @param faults that may happen
-   * @param snapshots true if replicas take snapshots
-   * @param replicasAgree true if the replicas' states are compared at the end
-   * @param deterministicApply true if results are compared between replicas and with a fresh
-   *     instance
-   * @param snapshotRoundTrip true if a snapshot is taken and restored at the end
-   * @param digest gives the part of a state that is compared besides its answers, null for nothing
-   * @param model specification that the answers to clients must fit, null for none
-   * @param first the part of a run that is done at all
-   */
-  public Plan(
-      Codecs<C, Q, R> codecs,
-      Supplier<Supplier<M>> machines,
-      int replicas,
-      int clients,
-      int operations,
-      LoadGenerator<C, Q> load,
-      Set<Fault> faults,
-      boolean snapshots,
-      boolean replicasAgree,
-      boolean deterministicApply,
-      boolean snapshotRoundTrip,
-      @Nullable Function<? super M, ?> digest,
-      @Nullable SequentialModel<?, Operation<C, Q>, R> model,
-      Prefix first) {
-    this(
-        codecs,
-        machines,
-        replicas,
-        clients,
-        operations,
-        load,
-        faults,
-        snapshots,
-        replicasAgree,
-        deterministicApply,
-        snapshotRoundTrip,
-        digest,
-        model,
-        first,
-        Set.of(),
-        null,
-        null,
-        (machine, commands) -> {});
-  }
-
-  /**
    * The keys by which a client would route the operations.
    *
    * @param ofCommand gives the key of a command

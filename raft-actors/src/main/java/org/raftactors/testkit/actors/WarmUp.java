@@ -35,7 +35,11 @@ final class WarmUp implements StateMachine<String, String, String> {
           false,
           null,
           null,
-          Plan.Prefix.ALL);
+          Plan.Prefix.ALL,
+          Set.of(),
+          null,
+          null,
+          (machine, commands) -> {});
 
   private String state = "cold";
 

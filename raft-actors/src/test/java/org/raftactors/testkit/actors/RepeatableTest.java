@@ -71,7 +71,11 @@ class RepeatableTest {
           true,
           null,
           null,
-          Plan.Prefix.ALL);
+          Plan.Prefix.ALL,
+          Set.of(),
+          null,
+          null,
+          (machine, commands) -> {});
 
   @Test
   void seeds_repeatTheirRuns_inAnotherSystemAndOrder() {

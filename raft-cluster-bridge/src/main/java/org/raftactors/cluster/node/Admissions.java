@@ -309,6 +309,7 @@ final class Admissions {
         Optional.empty(),
         true,
         false,
-        "the node has left the cluster for good");
+        "the node has left the cluster for good",
+        Optional.empty());
   }
 }

@@ -116,7 +116,16 @@ class FuzzedNodeMessagesTest {
   @Test
   void notes_areReadAsWritten_withFieldsOfALaterVersion() throws Exception {
     NodeNotes notes =
-        new NodeNotes(1, List.of(new StoreStart(1, 5, 0)), List.of(KNOWN), true, List.of(7L), "x");
+        new NodeNotes(
+            1,
+            List.of(new StoreStart(1, 5, 0)),
+            List.of(KNOWN),
+            true,
+            List.of(7L),
+            "x",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     CBORMapper mapper = new CBORMapper();
     ObjectNode tree = (ObjectNode) mapper.readTree(serializer.toBinary(notes));

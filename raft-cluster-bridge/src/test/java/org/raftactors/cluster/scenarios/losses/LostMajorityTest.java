@@ -235,7 +235,16 @@ class LostMajorityTest {
     ActorRef<NodeCommand> node = resolver.resolveActorRef(path);
     node.tell(
         new NodeCommand.JoinAnswer(
-            1, "n2", "n1", own.store(), Optional.empty(), Optional.empty(), true, false, "left"));
+            1,
+            "n2",
+            "n1",
+            own.store(),
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            "left",
+            Optional.empty()));
     await()
         .atMost(LONG)
         .until(() -> Objects.requireNonNull(mapOf(to.node()).named("n1")).level() > 0);

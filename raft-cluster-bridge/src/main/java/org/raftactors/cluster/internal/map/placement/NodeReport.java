@@ -46,28 +46,6 @@ public record NodeReport(
   /** Most quantiles of a partition. */
   static final int QUANTILES = 32;
 
-  /** Makes a report without a condition. */
-  public NodeReport(
-      NodeId node,
-      boolean started,
-      long room,
-      boolean measured,
-      List<Figures> partitions,
-      long otherBytes,
-      long otherStoredBytes,
-      boolean slowDisk) {
-    this(
-        node,
-        started,
-        room,
-        measured,
-        partitions,
-        otherBytes,
-        otherStoredBytes,
-        slowDisk,
-        Optional.empty());
-  }
-
   /** The same report with no more room than a second disk has, and with the node's condition. */
   public NodeReport with(long mostRoom, Optional<NodeCondition> latest) {
     // A planner of release 0.3.0 avoids a broken disk only if that is reported as slow.

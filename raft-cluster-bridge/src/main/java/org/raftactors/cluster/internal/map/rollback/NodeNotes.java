@@ -38,27 +38,16 @@ public record NodeNotes(
 
   /** Of a store that has none yet: a new one, or one of an earlier version. */
   public static final NodeNotes NONE =
-      new NodeNotes(VERSION, List.of(), List.of(), false, List.of(), "");
-
-  /** Of a node whose cluster has always had the same nodes. */
-  public NodeNotes(
-      int version,
-      List<StoreStart> starts,
-      List<KnownMark> known,
-      boolean journalsSeen,
-      List<Long> notBegun,
-      String forgotten) {
-    this(
-        version,
-        starts,
-        known,
-        journalsSeen,
-        notBegun,
-        forgotten,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
+      new NodeNotes(
+          VERSION,
+          List.of(),
+          List.of(),
+          false,
+          List.of(),
+          "",
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   /** Copies the collections. */
   public NodeNotes {

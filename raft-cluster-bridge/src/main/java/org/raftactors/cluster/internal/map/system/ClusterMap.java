@@ -81,30 +81,6 @@ public record ClusterMap(
     history = history.map(List::copyOf);
   }
 
-  /** A map in which no split, merge or removal was ever closed. */
-  public ClusterMap(
-      long version,
-      int initialPartitions,
-      int level,
-      List<MappedNode> nodes,
-      MappedPartition system,
-      PartitionTable partitions,
-      long lastPartition,
-      long lastPlan,
-      Map<String, String> settings) {
-    this(
-        version,
-        initialPartitions,
-        level,
-        nodes,
-        system,
-        partitions,
-        lastPartition,
-        lastPlan,
-        settings,
-        Optional.empty());
-  }
-
   /**
    * The map that a cluster begins with.
    *

@@ -39,7 +39,8 @@ final class InitialMap {
         PartitionTable.of(all),
         partitions,
         0,
-        Map.of(SettingRules.REPLICATION_FACTOR, String.valueOf(nodes.size())));
+        Map.of(SettingRules.REPLICATION_FACTOR, String.valueOf(nodes.size())),
+        Optional.empty());
   }
 
   /** The system partition of these nodes. */

@@ -68,7 +68,8 @@ public record MappedApplication(String name, int count, List<MappedPartition> pa
         PartitionTable.of(keyed),
         map.lastPartition(),
         map.lastPlan(),
-        map.settings());
+        map.settings(),
+        Optional.empty());
   }
 
   private static MappedPartition keyed(MappedPartition partition, PositionRange range) {

@@ -47,35 +47,6 @@ public record MappedPartition(
     replicas = List.copyOf(replicas);
   }
 
-  /** A partition that is not being split, merged or removed. */
-  public MappedPartition(
-      PartitionId id,
-      Optional<PositionRange> range,
-      Optional<String> name,
-      long generation,
-      Genesis genesis,
-      List<MappedReplica> replicas,
-      long lastReplica,
-      long settledIndex,
-      Optional<Move> move,
-      int factor,
-      boolean eager) {
-    this(
-        id,
-        range,
-        name,
-        generation,
-        genesis,
-        replicas,
-        lastReplica,
-        settledIndex,
-        move,
-        factor,
-        eager,
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** A partition as it is created: without a plan, and without settings of its own. */
   public MappedPartition(
       PartitionId id,
@@ -86,7 +57,19 @@ public record MappedPartition(
       List<MappedReplica> replicas,
       long lastReplica) {
     this(
-        id, range, name, generation, genesis, replicas, lastReplica, 0, Optional.empty(), 0, false);
+        id,
+        range,
+        name,
+        generation,
+        genesis,
+        replicas,
+        lastReplica,
+        0,
+        Optional.empty(),
+        0,
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** The same partition with other replicas. */

@@ -61,7 +61,8 @@ public final class RecoveredMap {
         PartitionTable.of(partitions),
         lastPartition,
         old.lastPlan(),
-        old.settings());
+        old.settings(),
+        Optional.empty());
   }
 
   /**
@@ -90,7 +91,8 @@ public final class RecoveredMap {
         PartitionTable.of(partitions),
         ordinary.lastPartition(),
         ordinary.lastPlan(),
-        ordinary.settings());
+        ordinary.settings(),
+        Optional.empty());
   }
 
   /** Makes the map of a cluster of which only the record is known, which has no addresses. */

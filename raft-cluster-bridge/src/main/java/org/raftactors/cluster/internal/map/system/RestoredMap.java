@@ -52,7 +52,8 @@ public final class RestoredMap {
                 .toList()),
         layout.lastPartition(),
         0,
-        plain.settings());
+        plain.settings(),
+        Optional.empty());
   }
 
   private static ApplicationPart part(BackupLayout.Member member) {

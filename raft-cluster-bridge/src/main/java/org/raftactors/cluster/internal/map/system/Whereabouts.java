@@ -53,16 +53,6 @@ public record Whereabouts(
     }
   }
 
-  /** Those of a cluster without named applications and open moves. */
-  public Whereabouts(
-      long version,
-      List<MappedNode> nodes,
-      MappedPartition system,
-      List<NodeId> holders,
-      int level) {
-    this(version, nodes, system, holders, level, Optional.empty(), Optional.empty());
-  }
-
   /** Copies the lists. */
   public Whereabouts {
     nodes = List.copyOf(nodes);

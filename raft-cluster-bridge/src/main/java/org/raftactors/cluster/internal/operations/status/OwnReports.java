@@ -140,7 +140,8 @@ final class OwnReports {
             .mapToLong(each -> storedBytes(each.getKey()))
             .max()
             .orElse(0),
-        /* slowDisk= */ false);
+        /* slowDisk= */ false,
+        Optional.empty());
   }
 
   private List<Map.Entry<PartitionId, Long>> bySize() {

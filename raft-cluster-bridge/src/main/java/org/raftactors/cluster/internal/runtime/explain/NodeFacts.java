@@ -238,32 +238,6 @@ public record NodeFacts(
       String doubtfulEnd,
       Optional<NodeCondition> condition) {
 
-    /** Makes the facts of a node that tells no verdict. */
-    public Disk(
-        String directory,
-        Optional<Long> freeBytes,
-        boolean low,
-        boolean full,
-        long meanSyncMicros,
-        long maxSyncMicros,
-        long currentSyncMicros,
-        String failure,
-        String damage,
-        String doubtfulEnd) {
-      this(
-          directory,
-          freeBytes,
-          low,
-          full,
-          meanSyncMicros,
-          maxSyncMicros,
-          currentSyncMicros,
-          failure,
-          damage,
-          doubtfulEnd,
-          Optional.empty());
-    }
-
     /** Returns the node's verdict on its disk, or else the verdict that its figures suggest. */
     public DiskVerdict verdict() {
       if (condition.isPresent()) {

@@ -213,22 +213,7 @@ public sealed interface NodeCommand {
       boolean refused,
       String text,
       Optional<String> reason)
-      implements NodeCommand, NodeMessage {
-
-    /** Makes an answer that names no reason. */
-    public JoinAnswer(
-        int version,
-        String from,
-        String to,
-        String store,
-        Optional<NodeRecord> cluster,
-        Optional<Whereabouts> whereabouts,
-        boolean left,
-        boolean refused,
-        String text) {
-      this(version, from, to, store, cluster, whereabouts, left, refused, text, Optional.empty());
-    }
-  }
+      implements NodeCommand, NodeMessage {}
 
   /**
    * The record of this node was read.

@@ -9,11 +9,6 @@ package org.raftactors.cluster.internal.support.settings;
  */
 public record ExpectedCluster(boolean mayBeNew, String id, ClusterKind kind) {
 
-  /** Expects a cluster without a kind. */
-  public ExpectedCluster(boolean mayBeNew, String id) {
-    this(mayBeNew, id, ClusterKind.NONE);
-  }
-
   /** Tells whether a node without data may start. */
   public boolean allowsEmpty() {
     return mayBeNew && id.isEmpty();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.settings.ExpectedCluster;
 
 /** Node n4, which joins cluster c of n1, n2 and n3. */
@@ -22,7 +23,14 @@ class JoinProtocolTest {
 
   private static NodeIdentity identity(String node, String store, String cluster) {
     return new NodeIdentity(
-        node, List.of("n1", "n2"), 4, store, "/data", "", "", new ExpectedCluster(true, cluster));
+        node,
+        List.of("n1", "n2"),
+        4,
+        store,
+        "/data",
+        "",
+        "",
+        new ExpectedCluster(true, cluster, ClusterKind.NONE));
   }
 
   /** Starts the node with what is durable. */
@@ -186,7 +194,7 @@ class JoinProtocolTest {
   }
 
   private static NodeIdentity withBackup(String origin, String problem) {
-    ExpectedCluster any = new ExpectedCluster(true, "");
+    ExpectedCluster any = new ExpectedCluster(true, "", ClusterKind.NONE);
     return new NodeIdentity("n4", List.of("n1"), 4, "s4", "/data", origin, problem, any);
   }
 

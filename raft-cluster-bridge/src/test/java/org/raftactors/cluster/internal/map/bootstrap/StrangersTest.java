@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.settings.ExpectedCluster;
 
 /** A founder, n1 with the store "new", is greeted by a node of an existing cluster. */
@@ -25,7 +26,14 @@ class StrangersTest {
       String remembered) {
     return Strangers.claim(
         new NodeIdentity(
-            "n1", List.of("n1"), 1, "new", "/data", "", "", new ExpectedCluster(bootstrap, "")),
+            "n1",
+            List.of("n1"),
+            1,
+            "new",
+            "/data",
+            "",
+            "",
+            new ExpectedCluster(bootstrap, "", ClusterKind.NONE)),
         new Greeting("n1", "new", List.of("n1"), 1, mine, mine.isPresent(), true, ""),
         new Greeting("n2", "s2", List.of("n1"), 1, theirs, theirs.isPresent(), false, ""),
         Optional.of(remembered).filter(store -> !store.isEmpty()));
@@ -60,7 +68,14 @@ class StrangersTest {
     Optional<String> reason =
         Strangers.claim(
             new NodeIdentity(
-                "n1", nodes, 1, "new", "/data", "b", "", new ExpectedCluster(true, "")),
+                "n1",
+                nodes,
+                1,
+                "new",
+                "/data",
+                "b",
+                "",
+                new ExpectedCluster(true, "", ClusterKind.NONE)),
             new Greeting("n1", "new", nodes, 1, NONE, false, false, "b"),
             new Greeting("n2", "s2", nodes, 1, record("first", "n1", "old"), true, false, ""),
             Optional.empty());

@@ -27,7 +27,8 @@ class ReportsTest {
             Optional.ofNullable(size),
             size == null ? 0 : 7,
             Optional.empty());
-    return new NodeReport(node(node), true, 1, true, List.of(first), 10L * node, 3L * node, false);
+    return new NodeReport(
+        node(node), true, 1, true, List.of(first), 10L * node, 3L * node, false, Optional.empty());
   }
 
   @Test
@@ -64,7 +65,9 @@ class ReportsTest {
 
     assertThat(
             CborCodec.evolving(NodeReport.class)
-                .encode(new NodeReport(node(1), true, most, true, figures, most, most, true))
+                .encode(
+                    new NodeReport(
+                        node(1), true, most, true, figures, most, most, true, Optional.empty()))
                 .length)
         .isLessThan(30 << 10);
   }

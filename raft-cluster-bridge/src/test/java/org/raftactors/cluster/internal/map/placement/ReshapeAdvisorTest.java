@@ -90,7 +90,8 @@ class ReshapeAdvisorTest {
                         Optional.empty()))
             .toList();
     return new Reports(
-        List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0, false)), complete);
+        List.of(new NodeReport(node(1), true, 1, true, figures, 0, 0, false, Optional.empty())),
+        complete);
   }
 
   private void carryOut(Intent.Step step) {

@@ -26,7 +26,8 @@ class ShortagesTest {
   }
 
   private boolean endsAfter(long now, long room, boolean started) {
-    NodeReport report = new NodeReport(node(2), started, room, true, List.of(), 60, 40, false);
+    NodeReport report =
+        new NodeReport(node(2), started, room, true, List.of(), 60, 40, false, Optional.empty());
     shortages =
         shortages.after(
             List.of(fleet.partition(1)),

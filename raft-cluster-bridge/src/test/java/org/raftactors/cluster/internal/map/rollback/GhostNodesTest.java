@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
@@ -42,7 +43,9 @@ class GhostNodesTest {
             six,
             ClusterMap.initial(record, Roster.parse("nodes", roster)).system(),
             List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")),
-            0);
+            0,
+            Optional.empty(),
+            Optional.empty());
     machines.up.values().forEach(each -> each.memory.follow(known));
     machines.round();
     machines.round();

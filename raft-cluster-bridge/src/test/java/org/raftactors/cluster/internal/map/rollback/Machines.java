@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.internal.map.bootstrap.NodeIdentity;
 import org.raftactors.cluster.internal.map.rollback.StoreNews.OtherRun;
+import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.settings.ExpectedCluster;
 
 /**
@@ -62,7 +63,14 @@ final class Machines {
       this.memory =
           new StoreMemory(
               new NodeIdentity(
-                  node, ids, 1, disk.store, "/data/" + node, "", "", new ExpectedCluster(true, "")),
+                  node,
+                  ids,
+                  1,
+                  disk.store,
+                  "/data/" + node,
+                  "",
+                  "",
+                  new ExpectedCluster(true, "", ClusterKind.NONE)),
               run,
               PATIENCE,
               PRESENCE,

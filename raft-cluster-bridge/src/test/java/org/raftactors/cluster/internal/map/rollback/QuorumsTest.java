@@ -88,7 +88,11 @@ class QuorumsTest {
           new MappedNode(new NodeId("n" + number), "s" + number, "a", 1, "", 1, true, standing));
     }
     List<NodeId> staying = List.of(new NodeId("n1"), new NodeId("n3"), N4, new NodeId("n5"));
-    Quorums quorums = Quorums.of("n1", new Whereabouts(1, nodes, THREE.system(), staying, 1));
+    Quorums quorums =
+        Quorums.of(
+            "n1",
+            new Whereabouts(
+                1, nodes, THREE.system(), staying, 1, Optional.empty(), Optional.empty()));
 
     assertThat(quorums.isMajority(Set.of("n2", "n3"))).isTrue();
     assertThat(quorums.isMajority(Set.of("n2", "n6"))).isFalse();
@@ -98,7 +102,15 @@ class QuorumsTest {
   void onlyVoter_listensToTheOtherNodes_withoutNeedingThem() {
     Quorums quorums =
         Quorums.of(
-            "n1", new Whereabouts(1, THREE.nodes(), THREE.system(), List.of(new NodeId("n1")), 0));
+            "n1",
+            new Whereabouts(
+                1,
+                THREE.nodes(),
+                THREE.system(),
+                List.of(new NodeId("n1")),
+                0,
+                Optional.empty(),
+                Optional.empty()));
 
     assertThat(quorums.awaited()).containsExactly("n2", "n3");
     assertThat(quorums.isMajority(Set.of())).isTrue();
@@ -116,7 +128,11 @@ class QuorumsTest {
                   new NodeId("n" + number), "s" + number, "a", 1, "", 1, true, standing));
         }
         List<NodeId> holders = nodes.stream().limit(voters).map(MappedNode::id).toList();
-        Quorums quorums = Quorums.of("n1", new Whereabouts(1, nodes, THREE.system(), holders, 1));
+        Quorums quorums =
+            Quorums.of(
+                "n1",
+                new Whereabouts(
+                    1, nodes, THREE.system(), holders, 1, Optional.empty(), Optional.empty()));
 
         for (int answers = 0; answers < 1 << (nodes.size() - 1); answers++) {
           Set<String> answered = new HashSet<>();

@@ -2,6 +2,7 @@ package org.raftactors.cluster.internal.map.system;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Makes cluster maps at level 0 that have never had a plan or a setting. */
 public final class PlainMaps {
@@ -23,6 +24,7 @@ public final class PlainMaps {
         partitions,
         lastPartition,
         0,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 }

@@ -361,7 +361,9 @@ class WaysBackTest {
     for (long parts = 1; parts <= 200; parts++) {
       var effort = Optional.of(new SnapshotEffort.Sample(beginsAgain ? parts : 1, parts));
       var figures = new NodeReport.Figures(p(1), 0, List.of(), Optional.empty(), 0, effort);
-      var report = new NodeReport(node(worker), true, 1, true, List.of(figures), 0, 0, false);
+      var report =
+          new NodeReport(
+              node(worker), true, 1, true, List.of(figures), 0, 0, false, Optional.empty());
       fleet.moves.effortsSeen(new Reports(List.of(report), true));
       pass(1);
     }

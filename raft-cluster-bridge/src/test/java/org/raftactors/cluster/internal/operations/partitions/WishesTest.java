@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -64,7 +65,16 @@ class WishesTest {
         ClusterMap.initial(
             new NodeRecord("c", 3, Map.of("n1", "s1", "n2", "s2", "n3", "s3"), ""), roster);
     return new ClusterMap(
-        1, 3, 0, nodes, three.system(), three.partitions(), 3, 0, three.settings());
+        1,
+        3,
+        0,
+        nodes,
+        three.system(),
+        three.partitions(),
+        3,
+        0,
+        three.settings(),
+        Optional.empty());
   }
 
   private Wishes wishes() {

@@ -95,7 +95,19 @@ class MajorityTest {
     Genesis genesis = new Genesis(ids(1, 2, 3), List.of());
     return Majority.of(
         new MappedPartition(
-            ID, Optional.empty(), Optional.of("a"), 1, genesis, replicas, 4, 0, move, 0, false),
+            ID,
+            Optional.empty(),
+            Optional.of("a"),
+            1,
+            genesis,
+            replicas,
+            4,
+            0,
+            move,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty()),
         Stream.of(answering).map(Replica::status).toList());
   }
 

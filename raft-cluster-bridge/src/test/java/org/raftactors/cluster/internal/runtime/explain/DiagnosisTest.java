@@ -236,7 +236,9 @@ class DiagnosisTest {
   @Test
   void voterWithAFullDisk_isNoSpare() {
     n3.disk =
-        Optional.of(new NodeFacts.Disk("/d", Optional.of(1L), true, true, 0, 0, 0, "", "", ""));
+        Optional.of(
+            new NodeFacts.Disk(
+                "/d", Optional.of(1L), true, true, 0, 0, 0, "", "", "", Optional.empty()));
 
     assertThat(found()).containsExactly("WARNING disk-full n3", "WARNING no-spare-voter");
   }
@@ -333,7 +335,8 @@ class DiagnosisTest {
   void troubledDisks_areNamed() {
     n1.disk =
         Optional.of(
-            new NodeFacts.Disk("/d", Optional.of(1L), true, false, 900, 900_000, 0, "", "", ""));
+            new NodeFacts.Disk(
+                "/d", Optional.of(1L), true, false, 900, 900_000, 0, "", "", "", Optional.empty()));
     n2.disk =
         Optional.of(
             new NodeFacts.Disk(
@@ -346,7 +349,8 @@ class DiagnosisTest {
                 0,
                 "I/O error",
                 "checksum",
-                ""));
+                "",
+                Optional.empty()));
 
     assertThat(found())
         .containsExactly(
@@ -361,9 +365,13 @@ class DiagnosisTest {
   @Test
   void failingDisk_isNamedBesideALackOfRoomThatCannotHaveClosedTheStore() {
     n2.disk =
-        Optional.of(new NodeFacts.Disk("/d", Optional.of(9L), true, false, 0, 0, 0, "EIO", "", ""));
+        Optional.of(
+            new NodeFacts.Disk(
+                "/d", Optional.of(9L), true, false, 0, 0, 0, "EIO", "", "", Optional.empty()));
     n3.disk =
-        Optional.of(new NodeFacts.Disk("/d", Optional.of(0L), true, true, 0, 0, 0, "full", "", ""));
+        Optional.of(
+            new NodeFacts.Disk(
+                "/d", Optional.of(0L), true, true, 0, 0, 0, "full", "", "", Optional.empty()));
 
     assertThat(found())
         .contains("WARNING disk-full n2", "WARNING disk-failing n2", "WARNING disk-full n3")
@@ -465,7 +473,17 @@ class DiagnosisTest {
     n2.disk =
         Optional.of(
             new NodeFacts.Disk(
-                "/data", Optional.empty(), false, false, 0, 0, 5_000_000, "", "", ""));
+                "/data",
+                Optional.empty(),
+                false,
+                false,
+                0,
+                0,
+                5_000_000,
+                "",
+                "",
+                "",
+                Optional.empty()));
     n3.kind = Kind.SILENT;
 
     assertThat(text()).contains("1 of its 3 voters can vote", "n2 has a");

@@ -26,7 +26,9 @@ class LastingStatesTest {
   private static final PartitionId P1 = new PartitionId(1);
   private static final PartitionId P2 = new PartitionId(2);
   private static final Optional<NodeFacts.Disk> FULL =
-      Optional.of(new NodeFacts.Disk("/d", Optional.of(1L), true, true, 0, 0, 0, "", "", ""));
+      Optional.of(
+          new NodeFacts.Disk(
+              "/d", Optional.of(1L), true, true, 0, 0, 0, "", "", "", Optional.empty()));
 
   private final Scene scene = new Scene(2);
   private final Scene.Node n1 = scene.node(1);

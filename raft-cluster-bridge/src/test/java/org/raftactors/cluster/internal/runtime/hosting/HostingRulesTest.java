@@ -28,7 +28,10 @@ class HostingRulesTest {
             first.system().genesis(),
             List.of(new MappedReplica(new ReplicaId(2), self, ReplicaRole.VOTER)),
             3);
-    ClusterMap map = first.with(new Whereabouts(1, first.nodes(), system, List.of(), 0));
+    ClusterMap map =
+        first.with(
+            new Whereabouts(
+                1, first.nodes(), system, List.of(), 0, Optional.empty(), Optional.empty()));
     return HostingRules.isOver(map, self, ClusterMap.SYSTEM, new ReplicaId(replica));
   }
 

@@ -159,7 +159,15 @@ class LevelGateTest {
     Whereabouts kept = Whereabouts.of(map);
     assertThat(initial.with(kept).level()).isEqualTo(Feature.HOSTED_ENTRIES.level());
     assertThat(
-            kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders(), 0)))
+            kept.saysAsMuchAs(
+                new Whereabouts(
+                    1,
+                    kept.nodes(),
+                    kept.system(),
+                    kept.holders(),
+                    0,
+                    Optional.empty(),
+                    Optional.empty())))
         .isFalse();
   }
 
