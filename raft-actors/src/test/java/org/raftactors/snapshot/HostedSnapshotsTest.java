@@ -341,7 +341,7 @@ class HostedSnapshotsTest {
     String atSeal = sections();
 
     state.pass(new LogEntry(++index, 4, HOUR, EntryKind.NO_OP, Payload.EMPTY));
-    state.replay(new LogEntry(++index, 5, 2 * HOUR, EntryKind.NO_OP, Payload.EMPTY));
+    state.replay(new LogEntry(++index, 5, 2 * HOUR, EntryKind.NO_OP, Payload.EMPTY), null);
     fence(new Fence(2, true), 3 * HOUR);
 
     assertThat(sections()).isEqualTo(atSeal);

@@ -59,13 +59,9 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean re
    *
    * @param entry a request; if it has an owner, a request with an id or for a timer
    * @param owner the digest of its key, or {@link #NO_OWNER}
+   * @param renews true for a request with an id that may renew that id, which needs an owner
    * @return the bytes for the log
    */
-  public static byte[] encode(HostedEntry entry, Id owner) {
-    return encode(entry, owner, false);
-  }
-
-  /** The same for a request with an id that may renew that id, which needs an owner. */
   public static byte[] encode(HostedEntry entry, Id owner, boolean renews) {
     if (owner.equals(NO_OWNER)) {
       return entry.encode();

@@ -126,7 +126,7 @@ class HostedFormatsTest {
   void version2_keepsItsBytes() {
     Once once = new Once(1, ID, 4, 5, A);
     byte[] owned = bytes("0200 #8 #9 010400 #1 #2 #3 #4 #5 61");
-    assertThat(Envelope.encode(once, new Id(8, 9))).isEqualTo(owned);
+    assertThat(Envelope.encode(once, new Id(8, 9), false)).isEqualTo(owned);
     assertThat(Envelope.decode(Payload.of(owned))).isEqualTo(new Envelope(once, new Id(8, 9), 0));
     assertThat(Envelope.quiet(7)).isEqualTo(bytes("0201 #7"));
     assertThat(Envelope.quiet(0)).isEqualTo(bytes("010004 #0"));

@@ -54,7 +54,8 @@ final class TestTable {
 
   Outcome apply(HostedEntry entry) {
     return apply(
-        append(Envelope.encode(entry, Envelope.canBeOwned(entry) ? owner : Envelope.NO_OWNER)));
+        append(
+            Envelope.encode(entry, Envelope.canBeOwned(entry) ? owner : Envelope.NO_OWNER, false)));
   }
 
   void expect(Kind kind, HostedEntry entry) {

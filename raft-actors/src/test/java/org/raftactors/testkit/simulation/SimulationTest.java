@@ -110,9 +110,15 @@ class SimulationTest {
     assertThat(seeds).isNotEmpty();
     for (long seed : seeds) {
       assertThat(Simulation.run(Plan.drawPlain(seed)).violation()).as("seed %d", seed).isNull();
-      Plan found = Plan.drawPlain(seed).withFirstMembers(); // as it was when it was found
+      Plan found = withFirstMembers(Plan.drawPlain(seed)); // as it was when it was found
       assertThat(Simulation.play(found, Misbehaviour.NONE, null).violation()).isNull();
     }
+  }
+
+  private static Plan withFirstMembers(Plan plan) {
+    List<Fault> others =
+        plan.faults().stream().filter(fault -> fault.kind() != Fault.Kind.MEMBERS).toList();
+    return plan.with(others, plan.operations());
   }
 
   /** The replica loses its state and is muted, so the leader goes by its earlier answers. */

@@ -300,17 +300,10 @@ public final class HostedState {
   }
 
   /**
-   * Follows an entry of any kind that the state machine has applied before a restart.
+   * Follows an entry of any kind that the state machine has applied before a restart. The state
+   * machine's storage may have kept its result.
    *
    * @param entry the next entry
-   */
-  public void replay(LogEntry entry) {
-    replay(entry, null);
-  }
-
-  /**
-   * Follows such an entry, whose result the state machine's storage may have kept.
-   *
    * @param result the encoded result, or null if it is lost
    */
   public void replay(LogEntry entry, byte @Nullable [] result) {

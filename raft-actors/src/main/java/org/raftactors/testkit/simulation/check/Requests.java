@@ -28,11 +28,6 @@ public final class Requests {
     return request;
   }
 
-  /** {@return number of requests} */
-  public int size() {
-    return all.size();
-  }
-
   /**
    * A request is answered: it never happens.
    *

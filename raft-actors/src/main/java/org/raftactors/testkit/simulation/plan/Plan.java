@@ -81,13 +81,6 @@ public record Plan(
     return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.MEMBERS);
   }
 
-  /** {@return the same schedule with the first members only} */
-  public Plan withFirstMembers() {
-    List<Fault> others =
-        faults.stream().filter(fault -> fault.kind() != Fault.Kind.MEMBERS).toList();
-    return with(others, operations);
-  }
-
   /**
    * The same seed and shape with other lists.
    *

@@ -86,8 +86,4 @@ final class Network {
         || message instanceof SleepResponse
         || message instanceof TimeoutNow;
   }
-
-  int size() {
-    return links.length;
-  }
 }

@@ -78,7 +78,7 @@ class HistoryScanTest {
   void retriesAndKeysOfTheSamePosition_areLeftOut() {
     for (Id owner : List.of(ANN, ANN, new Id(2, 2))) {
       var once = new HostedEntry.Once(POSITION, new Id(5, 5), 0, 60_000, body("unreadable"));
-      table.replay(add(EntryKind.HOSTED, Payload.of(Envelope.encode(once, owner))));
+      table.replay(add(EntryKind.HOSTED, Payload.of(Envelope.encode(once, owner, false))));
     }
     record(new HostedEntry.Plain(POSITION, body("bob:secret")), done("bob"));
     record(new HostedEntry.Plain(POSITION, body("unreadable secret")), done("bob"));

@@ -39,12 +39,6 @@ public final class StateQueries<A> {
     return queries.ofSlices(selection, offset, isLive).map(this::change);
   }
 
-  /** Emits each id that has or had a durable state, once, in the order of their first writes. */
-  public Source<String, NotUsed> currentIds() {
-    var selection = new Selection(Index.STATE_IDS, "");
-    return queries.ofSlices(selection, Offset.noOffset(), false).map(Stored::id);
-  }
-
   @SuppressWarnings("unchecked") // the caller names the type of its states, as Pekko's API has it
   private DurableStateChange<A> change(Stored stored) {
     Offset offset = Offset.sequence(stored.offset());

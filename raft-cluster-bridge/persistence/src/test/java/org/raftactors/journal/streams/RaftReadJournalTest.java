@@ -42,9 +42,12 @@ import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Index;
+import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.reading.ModelPartitions;
 import org.raftactors.journal.reading.QuerySettings;
+import org.raftactors.journal.reading.Selection;
 import scala.Option;
 import scala.jdk.javaapi.FutureConverters;
 
@@ -275,7 +278,8 @@ class RaftReadJournalTest {
     assertThat(next(live)).isEqualTo("2 deleted");
     assertThat(all(states.byTag("red", START, false).map(RaftReadJournalTest::text)))
         .containsExactly("2 a2", "2 deleted");
-    assertThat(all(states.currentIds())).containsExactly(A, B);
+    var ids = queries.ofSlices(new Selection(Index.STATE_IDS, ""), Offset.noOffset(), false);
+    assertThat(all(ids.map(Stored::id))).containsExactly(A, B);
     assertThat(events(journal.currentEventsByTag("red", START))).isEmpty();
     live.cancel();
   }

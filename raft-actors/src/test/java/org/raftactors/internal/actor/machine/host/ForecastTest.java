@@ -57,7 +57,7 @@ class ForecastTest {
           Payload.of(
               new HostedEntry.Once(9, new Id(9, i), 0, HostedEntry.MAX_DURATION_MILLIS, body("add"))
                   .encode());
-      replica.state().replay(new LogEntry(1, 1, 0, EntryKind.HOSTED, filler));
+      replica.state().replay(new LogEntry(1, 1, 0, EntryKind.HOSTED, filler), null);
     }
 
     playRounds(ROUNDS / 5, false);
@@ -136,7 +136,7 @@ class ForecastTest {
     HostedState again = HostedState.empty(RecordingReplica.PARTITION, 1 << 20, 0);
     again.adopt(live.toStore(replica.log.get(replica.log.size() - 1), OptionalLong.empty()));
     assertThat(again.knowsRefusalsAfter(0)).isTrue();
-    replica.log.forEach(again::replay);
+    replica.log.forEach(entry -> again.replay(entry, null));
 
     Skipped skipped = again.progress().skipped();
     List<Body> applied = replica.log.stream().map(skipped::appliedBy).toList();
