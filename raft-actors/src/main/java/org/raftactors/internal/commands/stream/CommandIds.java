@@ -1,11 +1,10 @@
 package org.raftactors.internal.commands.stream;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.UUID;
 import org.raftactors.Token;
+import org.raftactors.internal.support.util.Hashes;
 
 /**
  * Computes the id of an applied command. Other systems store these ids, so the computation can
@@ -28,17 +27,9 @@ public final class CommandIds {
             .putLong(entry.index())
             .putLong(time.toEpochMilli())
             .putInt(place);
-    ByteBuffer hash = ByteBuffer.wrap(sha256().digest(name.array()));
+    ByteBuffer hash = ByteBuffer.wrap(Hashes.sha256().digest(name.array()));
     long withVersion = (hash.getLong() & ~0xf000L) | 0x8000L;
     long withVariant = (hash.getLong() & (-1L >>> 2)) | Long.MIN_VALUE;
     return new UUID(withVersion, withVariant).toString();
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM must have SHA-256", e);
-    }
   }
 }

@@ -3,7 +3,6 @@ package org.raftactors.admin.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
-import java.util.Locale;
 import org.raftactors.cluster.internal.runtime.post.KeyHistory;
 import org.raftactors.core.post.Letter;
 import org.raftactors.internal.commands.history.HistoryPage;
@@ -29,7 +28,9 @@ final class HistoryJson {
     if (page.untilMillis() != 0) {
       json.put("from", time(page.fromMillis())).put("until", time(page.untilMillis()));
     }
-    json.put("end", word(page.end())).put("mayLag", page.mayLag()).put("keyless", page.keyless());
+    json.put("end", Reports.word(page.end()))
+        .put("mayLag", page.mayLag())
+        .put("keyless", page.keyless());
     ArrayNode notes = json.putArray("warnings");
     if (page.mayLag()) {
       notes.add("The latest commands may be missing, because this replica lags or has no leader.");
@@ -59,7 +60,8 @@ final class HistoryJson {
 
   private static void putEvent(ObjectNode json, KeyEvent event) {
     json.put("index", event.index()).put("time", time(event.millis()));
-    json.put("source", word(event.source())).put("outcome", word(event.ending().outcome()));
+    json.put("source", Reports.word(event.source()))
+        .put("outcome", Reports.word(event.ending().outcome()));
     if (event.source() == KeyEvent.Source.MESSAGE) {
       json.put("sender", event.from()).put("number", event.number());
     } else {
@@ -103,7 +105,7 @@ final class HistoryJson {
           case MESSAGE -> "message " + event.number() + " from " + LogText.key(event.from());
           case CALL -> "call " + LogText.key(event.from());
           case OTHER_KEY -> "command of another key";
-          default -> word(event.source());
+          default -> Reports.word(event.source());
         };
     KeyEvent.Ending ending = event.ending();
     String outcome =
@@ -115,7 +117,7 @@ final class HistoryJson {
                   ? "answered by its handler with null, so no command follows"
                   : "answered by its handler, without effect if the call had already ended";
           case DROPPED -> "dropped by an operator, unless it was already applied";
-          default -> word(ending.outcome());
+          default -> Reports.word(ending.outcome());
         };
     return source
         + (event.idHash().isEmpty() ? "" : " with id-hash " + event.idHash())
@@ -134,9 +136,5 @@ final class HistoryJson {
 
   private static String time(long millis) {
     return Instant.ofEpochMilli(millis).toString();
-  }
-
-  private static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -98,7 +98,8 @@ public record JournalSettings(
     return value;
   }
 
-  private static void require(boolean holds, Config config, String name, String rule) {
+  /** Throws a {@code ConfigException} for a setting below {@link #PATH} unless its rule holds. */
+  public static void require(boolean holds, Config config, String name, String rule) {
     if (!holds) {
       var value = config.getValue(PATH + "." + name);
       throw new ConfigException.BadValue(

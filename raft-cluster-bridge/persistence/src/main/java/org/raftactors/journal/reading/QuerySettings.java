@@ -1,7 +1,6 @@
 package org.raftactors.journal.reading;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import org.raftactors.journal.connection.JournalSettings;
 
@@ -19,23 +18,17 @@ public record QuerySettings(Duration pollInterval, Duration idlePollInterval, lo
   /** Reads the settings, and throws a {@code ConfigException} for a wrong value. */
   public static QuerySettings read(Config config) {
     Duration poll = config.getDuration(PATH + "poll-interval");
-    require(isWithin(poll, Duration.ofMillis(5)), config, "poll-interval", "from 5ms to 1m");
+    JournalSettings.require(
+        isWithin(poll, Duration.ofMillis(5)), config, "query.poll-interval", "from 5ms to 1m");
     Duration idle = config.getDuration(PATH + "idle-poll-interval");
-    require(isWithin(idle, poll), config, "idle-poll-interval", "from poll-interval to 1m");
+    JournalSettings.require(
+        isWithin(idle, poll), config, "query.idle-poll-interval", "from poll-interval to 1m");
     long bytes = config.getBytes(PATH + "buffer-size");
-    require(bytes >= 1 << 20, config, "buffer-size", "at least 1 MiB");
+    JournalSettings.require(bytes >= 1 << 20, config, "query.buffer-size", "at least 1 MiB");
     return new QuerySettings(poll, idle, bytes);
   }
 
   private static boolean isWithin(Duration value, Duration least) {
     return value.compareTo(least) >= 0 && value.compareTo(Duration.ofMinutes(1)) <= 0;
-  }
-
-  private static void require(boolean holds, Config config, String name, String rule) {
-    if (!holds) {
-      var value = config.getValue(PATH + name);
-      throw new ConfigException.BadValue(
-          value.origin(), PATH + name, "is " + value.unwrapped() + ", but must be " + rule);
-    }
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.internal.operations.balance;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,6 +42,7 @@ import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.Stages;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -318,9 +320,7 @@ public final class TransferRequest {
   }
 
   private static Throwable causeOf(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
+    return Objects.requireNonNull(Stages.cause(failure));
   }
 
   private CompletionStage<PartitionStatus> status(ReplicaId replica) {
