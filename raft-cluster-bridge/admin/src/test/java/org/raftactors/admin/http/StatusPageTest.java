@@ -245,9 +245,9 @@ class StatusPageTest {
   void page_showsTheCallsOfEachKind_overAllNodes() throws IOException {
     var kinds =
         List.of(
-            new CallFacts.Kind("charge", false, false, 8, 0),
-            new CallFacts.Kind("mail", true, false, 0, 0),
-            new CallFacts.Kind("ship", false, false, 0, 0));
+            new CallFacts.Kind("charge", false, false, 8),
+            new CallFacts.Kind("mail", true, false, 0),
+            new CallFacts.Kind("ship", false, false, 0));
     var charges =
         new CallFacts.Backlog("charge", "TIMING_OUT", "", 600, 95_000, new PartitionId(1), "a");
     var mails = new CallFacts.Backlog("mail", "PAUSED", "", 7, 600_000, new PartitionId(2), "b");

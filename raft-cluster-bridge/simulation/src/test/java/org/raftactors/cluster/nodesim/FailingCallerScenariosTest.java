@@ -54,4 +54,25 @@ class FailingCallerScenariosTest {
       assertThat(nodes.terms()).isEqualTo(terms);
     }
   }
+
+  @Test
+  void nodeThatFailsAlone_givesItsLeadershipsAway_afterAnOutageOfTheProvider() {
+    try (var cluster = new CallingCluster(3)) {
+      SteeredCluster nodes = cluster.nodes;
+      var node = nodes.node(1).process().node();
+      List<String> keys =
+          keys("k", 20).stream().filter(key -> node.partitionFor(key).value() == 1).toList();
+      String first = nodes.leaders().get(0);
+      cluster.send("charge", keys);
+      nodes.pass(120);
+      String second = nodes.leaders().get(0);
+      assertThat(second).isNotEqualTo(first);
+
+      cluster.provider =
+          (at, key) -> at.name().equals(second) ? CallingCluster.refuse() : CallingCluster.pay(key);
+      nodes.pass(660);
+
+      assertThat(keys.stream().map(cluster::heard)).containsOnly("paid");
+    }
+  }
 }

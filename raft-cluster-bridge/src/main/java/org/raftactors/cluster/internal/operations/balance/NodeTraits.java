@@ -33,7 +33,6 @@ final class NodeTraits {
   private final Map<NodeId, String> votes = new TreeMap<>();
 
   private final Map<NodeId, Traits> latest = new TreeMap<>();
-  private FailingCallers callers = new FailingCallers();
   private LeaderPreference preference = LeaderPreference.NONE;
 
   /** Takes the reports of a poll. */
@@ -57,7 +56,7 @@ final class NodeTraits {
             .map(Map.Entry::getKey)
             .orElse("");
     Set<NodeId> failing =
-        callers.update(reports, map.nodes().stream().filter(node -> !isGone(node)).count());
+        FailingCallers.toAvoid(reports, map.nodes().stream().filter(node -> !isGone(node)).count());
     preference =
         new LeaderPreference(
             zone,
@@ -70,7 +69,6 @@ final class NodeTraits {
   /** Forgets all, because this node does not plan, and would not learn of changed settings. */
   void forget() {
     votes.clear();
-    callers = new FailingCallers();
     latest.clear();
     preference = LeaderPreference.NONE;
   }

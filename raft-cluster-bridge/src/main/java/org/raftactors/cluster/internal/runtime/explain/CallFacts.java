@@ -22,10 +22,10 @@ public record CallFacts(
   private static final int LONGEST_KEY = 128;
 
   /** The parts of a {@link KindStatus} that other nodes need. */
-  public record Kind(String name, boolean paused, boolean onlyFails, int running, long succeeded) {
+  public record Kind(String name, boolean paused, boolean onlyFails, int running) {
 
     public static Kind of(KindStatus it) {
-      return new Kind(it.kind(), it.isPaused(), it.onlyFails(), it.running(), it.succeeded());
+      return new Kind(it.kind(), it.isPaused(), it.onlyFails(), it.running());
     }
   }
 
@@ -97,7 +97,7 @@ public record CallFacts(
     }
     boolean hasHandlers = kinds.stream().anyMatch(KindStatus::hasHandler);
     Map<String, Kind> byName = new TreeMap<>();
-    paused.forEach(name -> byName.put(name, new Kind(name, true, false, 0, 0)));
+    paused.forEach(name -> byName.put(name, new Kind(name, true, false, 0)));
     kinds.forEach(kind -> byName.put(kind.kind(), Kind.of(kind)));
     return new CallFacts(
         hasHandlers,

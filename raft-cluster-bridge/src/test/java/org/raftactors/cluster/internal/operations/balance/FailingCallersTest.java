@@ -12,8 +12,6 @@ import org.raftactors.cluster.internal.runtime.explain.CallFacts.Kind;
 
 class FailingCallersTest {
 
-  private final FailingCallers callers = new FailingCallers();
-  private long successes;
   private String olderNode = "";
 
   /** Polls the nodes a, b and c. The arguments name those on which each of two kinds fails. */
@@ -22,14 +20,14 @@ class FailingCallersTest {
     for (String node : List.of("a", "b", "c")) {
       List<Kind> kinds =
           List.of(
-              new Kind("charge", false, charges.contains(node), 0, successes),
-              new Kind("mail", false, mails.contains(node), 0, 0));
+              new Kind("charge", false, charges.contains(node), 0),
+              new Kind("mail", false, mails.contains(node), 0));
       var calls = Optional.of(kinds).filter(any -> !node.equals(olderNode));
       var traits = new Traits("", false, Optional.empty(), calls);
       reports.add(
           new LeaderReport(new NodeId(node), 1, 0, 0, true, List.of(), Optional.of(traits)));
     }
-    return callers.update(reports, 3).stream().map(NodeId::value).toList();
+    return FailingCallers.toAvoid(reports, 3).stream().map(NodeId::value).toList();
   }
 
   @Test
@@ -38,15 +36,6 @@ class FailingCallersTest {
     assertThat(avoided("", "abc")).isEmpty();
     assertThat(avoided("b", "")).containsExactly("b");
     assertThat(avoided("ab", "")).isEmpty();
-  }
-
-  @Test
-  void reportThatHasRunOut_stillCounts_untilTheKindSucceeds() {
-    assertThat(avoided("ab", "")).isEmpty();
-    assertThat(avoided("b", "")).isEmpty();
-
-    successes++;
-    assertThat(avoided("b", "")).containsExactly("b");
   }
 
   @Test
