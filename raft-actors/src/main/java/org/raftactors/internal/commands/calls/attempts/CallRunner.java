@@ -349,7 +349,8 @@ final class CallRunner {
         timedOut,
         schedule.places.running().size(),
         attempts.isPaused(limits.kind()),
-        schedule.failures.onlyFails(environment.nanos()),
+        schedule.failures.onlyFails(environment.nanos())
+            || abandonedThreads == MOST_ABANDONED_THREADS,
         schedule.waiting());
   }
 }

@@ -12,7 +12,8 @@ import java.util.List;
  *     pause ends
  * @param onlyFails is true if the kind has only failed here for 20 seconds, for at least three
  *     keys. Keys that had failed for so long before the last success do not count. It stays true
- *     until a success, or for ten minutes after the last failure
+ *     until a success, or for ten minutes after the last failure. It is also true while so many
+ *     threads hang that further ones keep their places, because no attempt may be left to fail
  * @param waiting has an item for each partition that is led from here and has such calls
  */
 public record KindStatus(

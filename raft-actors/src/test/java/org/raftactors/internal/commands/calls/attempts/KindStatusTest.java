@@ -6,6 +6,7 @@ import static org.raftactors.internal.commands.calls.attempts.Charges.CHARGE;
 import static org.raftactors.internal.commands.calls.attempts.Charges.refuse;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,24 @@ class KindStatusTest {
     assertThat(node.status().onlyFails()).isFalse();
     time.pass(60);
     assertThat(node.status().onlyFails()).isTrue();
+  }
+
+  /** A handler stands for a thread that hangs by letting the time pass within it. */
+  @Test
+  void signal_lasts_whileHangingThreadsKeepTheirPlaces() {
+    long end = Duration.ofHours(1).toNanos();
+    List<Boolean> signals = new ArrayList<>();
+    node.provider =
+        key -> {
+          time.pass(Duration.ofNanos(Math.max(0, end - time.nanos())));
+          return completedFuture(key);
+        };
+    var unused = time.after(end - 1, () -> signals.add(node.status().onlyFails()));
+    partition.lead().calls(CHARGE, "k", 200);
+    time.pass(3_700);
+    signals.add(node.status().onlyFails());
+
+    assertThat(signals).containsExactly(true, false);
   }
 
   @ParameterizedTest

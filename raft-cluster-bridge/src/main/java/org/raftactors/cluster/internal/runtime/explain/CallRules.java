@@ -67,7 +67,8 @@ record CallRules(Survey survey, Findings findings) {
   }
 
   private void reportFailures(String kind, NodeId node) {
-    String text = "The latest attempts of the kind %s have all failed on %s, but not on most nodes";
+    String text =
+        "The attempts of the kind %s keep failing or hanging on %s, but not on most nodes";
     findings
         .warning(Code.CALLS_FAIL_ON_NODE, text.formatted(LogText.key(kind), node))
         .at(node)

@@ -168,7 +168,8 @@ enum Code {
   /**
    * The attempts of a kind have only failed on this node for 20 s, for at least three keys, and
    * fewer than half of the nodes report that. The node gives its leaderships away. The finding
-   * lasts until an attempt succeeds there, or for ten minutes after the last failure.
+   * lasts until an attempt succeeds there, or for ten minutes after the last failure. It also
+   * appears while 128 threads of the kind hang there.
    */
   CALLS_FAIL_ON_NODE,
   /**
