@@ -33,6 +33,7 @@ import org.raftactors.examples.process.NodeProcess;
  *       names that step.
  *   <li><b>Addresses are unique</b>, and a deletion frees them.
  *   <li><b>The numbers of the invoices have no gaps.</b>
+ *   <li><b>Resources level off</b> in a long run, as {@link Levels} describes.
  * </ul>
  */
 final class BillingChaos {
@@ -75,10 +76,13 @@ final class BillingChaos {
       try (var strikes = new Strikes(cluster, options.seed(), clock)) {
         var faults =
             new SerialFaults(options, cluster, strikes, cluster::allReady, clock, findings);
-        try (var load = new BillingLoad(options, cluster.places(), faults::serves, findings)) {
+        try (var load = new BillingLoad(options, cluster.places(), faults::serves, findings);
+            var levels = new Levels(options, cluster, root)) {
           try {
             load.start();
+            levels.start();
             strikeAll(faults, provider);
+            levels.judge(findings);
             restore(load, provider);
             awaitUndoneRenewals(load, provider.records().paid());
             load.deleteAll();
@@ -93,6 +97,7 @@ final class BillingChaos {
           findings.violations("a node has ended by itself", strikes.endedUnexpectedly());
           findings.doubts(strikes.problems());
           ObjectNode line = nodes.verdict(options).put("faults", faults.done().size());
+          levels.report(line);
           return Chaos.Result.of(
               findings, report(line, provider).put("slowestMs", load.slowestMillis()));
         }
@@ -118,9 +123,10 @@ final class BillingChaos {
     for (Place place : cluster.places()) {
       Files.writeString(place.buildFile(), "1");
     }
-    strike(faults, provider, Fault.Kind.TERMINATE);
+    faults.restartAll();
     strike(faults, provider, Fault.Kind.CUT);
     for (int turn = 0; clock.nowMillis() < options.seconds() * 1_000L; turn++) {
+      waiting.pass(Math.min(options.seconds() * 1_000L / 120, 30_000));
       strike(faults, provider, turn % 2 == 0 ? Fault.Kind.KILL : Fault.Kind.CUT);
     }
   }

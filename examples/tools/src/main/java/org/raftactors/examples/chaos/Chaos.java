@@ -126,7 +126,7 @@ public final class Chaos {
       result =
           switch (options.workload()) {
             case KV -> new Chaos(options, cluster).run();
-            case JOURNAL -> new JournalChaos(options, cluster).run();
+            case JOURNAL -> new JournalChaos(options, cluster, root).run();
             case WALLET -> new WalletChaos(options, cluster, root).run();
             case BILLING -> new BillingChaos(options, cluster, root).run();
             case WAREHOUSE -> new WarehouseChaos(options, cluster, root).run();

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
  * @param increments number of increments of the counter; 0 for as many as the time allows
  * @param driftPercent by how much the slowest clock is slower than the fastest
  * @param sleep true if partitions sleep after 200 ms, and the load pauses now and then
+ * @param shippedSettings true if the wallet keeps its own periods and the sizes of its buffers
  * @param seed of the faults and of the load
  * @param report path of the report; empty for none
  * @param dataDir directory of the nodes' data and logs; empty for a temporary one
@@ -45,6 +46,7 @@ record ChaosOptions(
     int increments,
     int driftPercent,
     boolean sleep,
+    boolean shippedSettings,
     long seed,
     Path report,
     Path dataDir,
@@ -60,7 +62,7 @@ record ChaosOptions(
   enum Workload {
     KV("--nodes --faults --snapshots --state --load --increments --drift --sleep --report"),
     JOURNAL("--nodes --faults --snapshots --entities --rate --event-bytes"),
-    WALLET("--entities --rate"),
+    WALLET("--entities --rate --shipped-settings"),
     WAREHOUSE("--rate"),
     BILLING("--entities --rate");
 
@@ -235,6 +237,7 @@ record ChaosOptions(
         builder.increments,
         builder.driftPercent,
         builder.sleep,
+        builder.shippedSettings,
         builder.seed,
         builder.report == null ? NONE : builder.report.toAbsolutePath(),
         builder.dataDir == null ? NONE : builder.dataDir.toAbsolutePath(),
@@ -284,6 +287,9 @@ record ChaosOptions(
 
     @Option(names = "--sleep")
     boolean sleep;
+
+    @Option(names = "--shipped-settings")
+    boolean shippedSettings;
 
     @Option(names = "--entities", paramLabel = "N")
     @Range(min = 100, max = 2_000_000)

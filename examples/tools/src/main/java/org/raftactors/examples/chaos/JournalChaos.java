@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,6 +49,7 @@ import java.util.stream.IntStream;
  *       by itself only after Pekko has downed it.
  *   <li><b>The cluster recovers.</b> Within {@code --patience} after each fault, all nodes are
  *       ready and are members of the Pekko cluster.
+ *   <li><b>Resources level off</b> in a long run, as {@link Levels} describes.
  * </ul>
  *
  * <p>Requests are sent at a fixed rate, and are not retried. One fault follows the other, each
@@ -70,12 +72,14 @@ final class JournalChaos {
 
   private final ChaosOptions options;
   private final ChaosCluster cluster;
+  private final Path root;
   private final List<AccountClient> clients;
   private final Accounts accounts;
   private final Waiting waiting;
   private final Findings findings = new Findings();
 
-  JournalChaos(ChaosOptions options, ChaosCluster cluster) {
+  JournalChaos(ChaosOptions options, ChaosCluster cluster, Path root) {
+    this.root = root;
     this.options = options;
     this.cluster = cluster;
     this.clients = cluster.places().stream().map(AccountClient::new).toList();
@@ -94,10 +98,13 @@ final class JournalChaos {
     ExecutorService projection = Executors.newSingleThreadExecutor();
     try (Strikes strikes = new Strikes(cluster, options.seed(), clock)) {
       var faults = new SerialFaults(options, cluster, strikes, this::isWell, clock, findings);
-      try (JournalLoad load = new JournalLoad(options, accounts, clients, faults::serves, clock)) {
+      try (JournalLoad load = new JournalLoad(options, accounts, clients, faults::serves, clock);
+          Levels levels = new Levels(options, cluster, root)) {
         load.start();
+        levels.start();
         var unused = projection.submit(() -> follow(projected));
         List<Strike> struck = faults.strikeAll();
+        levels.judge(findings);
         if (!load.stop(waiting)) {
           findings.doubt("a request of the load has not ended");
         } else if (findings.violations().isEmpty()) {
@@ -108,7 +115,7 @@ final class JournalChaos {
         findings.violations("the journal holds a wrong event", stored.violations());
         findings.violations("the sharded projection has repeated", cluster.database().doubled());
         judgeNodes(strikes);
-        return verdict(load.timings(), struck, stored);
+        return verdict(load.timings(), struck, stored, levels);
       }
     } finally {
       projection.shutdownNow();
@@ -204,7 +211,7 @@ final class JournalChaos {
   }
 
   private Chaos.Result verdict(
-      List<JournalLoad.Timing> timings, List<Strike> struck, ReadModel stored) {
+      List<JournalLoad.Timing> timings, List<Strike> struck, ReadModel stored, Levels levels) {
     long events = IntStream.range(0, accounts.size()).mapToLong(this::events).sum();
     List<JournalLoad.Timing> outside =
         timings.stream().filter(timing -> !isInAFailure(timing, struck)).toList();
@@ -237,6 +244,7 @@ final class JournalChaos {
             .put("events", events)
             .put("storedEvents", stored.events())
             .put("storedBytes", stored.bytes());
+    levels.report(line);
     showPromptness(timings, struck);
     return Chaos.Result.of(findings, line);
   }

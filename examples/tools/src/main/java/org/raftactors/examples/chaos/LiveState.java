@@ -3,14 +3,12 @@ package org.raftactors.examples.chaos;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
-import java.net.URI;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.raftactors.backup.BackupFile;
 
 /**
  * All that the warehouse stores, as a backup shows it. That includes the library's marks, messages,
@@ -22,27 +20,20 @@ import org.raftactors.backup.BackupFile;
 record LiveState(long bytes, long orders) {
 
   private static final Pattern ORDER = Pattern.compile(WarehouseLoad.ORDER_PREFIX + "\\d{9}");
-  private static final int TIMEOUT_MILLIS = 60_000;
 
   /** This allows for the request ids of the last few writes. */
   private static final int SPARE_BYTES = 16 << 10;
 
   /** Takes a backup. Returns nothing if that fails, because a part of it would look small. */
   static Optional<LiveState> at(Place place) {
-    Path file = place.root().resolve("last.backup");
-    URI route = URI.create("http://" + place.bound() + ":" + place.httpPort() + "/raft/backup");
+    return place.backup().map(LiveState::read);
+  }
+
+  private static LiveState read(Path backup) {
     try {
-      var connection = route.toURL().openConnection();
-      connection.setConnectTimeout(TIMEOUT_MILLIS);
-      connection.setReadTimeout(TIMEOUT_MILLIS);
-      try (var in = connection.getInputStream()) {
-        Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
-      }
-      BackupFile.verify(file);
-      return Optional.of(of(Files.readString(file, ISO_8859_1)));
+      return of(Files.readString(backup, ISO_8859_1));
     } catch (IOException e) {
-      System.err.println("chaos: a backup has failed: " + e);
-      return Optional.empty();
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,11 +3,15 @@ package org.raftactors.examples.chaos;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.raftactors.backup.BackupFile;
 import org.raftactors.examples.process.ClassArchive;
 import org.raftactors.examples.process.NodeProcess;
 
@@ -29,6 +33,8 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
    * instructions compute the checksums of snapshots.
    */
   private static final int LONG_RUN_SECONDS = 300;
+
+  private static final int BACKUP_TIMEOUT_MILLIS = 60_000;
 
   String advertised() {
     return "127.0.1." + (number + 1);
@@ -75,6 +81,25 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     return launcher(options, id, settings(options), arguments);
   }
 
+  /** Takes a backup at the node here. Returns its verified file, or nothing if that fails. */
+  Optional<Path> backup() {
+    Path file = root.resolve("last.backup");
+    URI route = URI.create("http://" + bound() + ":" + httpPort + "/raft/backup");
+    try {
+      var connection = route.toURL().openConnection();
+      connection.setConnectTimeout(BACKUP_TIMEOUT_MILLIS);
+      connection.setReadTimeout(BACKUP_TIMEOUT_MILLIS);
+      try (var in = connection.getInputStream()) {
+        Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+      }
+      BackupFile.verify(file);
+      return Optional.of(file);
+    } catch (IOException e) {
+      System.err.println("chaos: a backup has failed: " + e);
+      return Optional.empty();
+    }
+  }
+
   /** The file with the number of the build that the next process here runs. */
   Path buildFile() {
     return root.resolve(home().getFileName() + ".build");
@@ -83,8 +108,12 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
   /** Prepares a process of the wallet. */
   NodeProcess wallet(ChaosOptions options, String id, List<String> nodes, String archive)
       throws IOException {
-    List<String> settings = new ArrayList<>(AgingPlan.of(options).settings());
-    settings.add("raft-actors.log-archive.directory=" + archive);
+    List<String> settings =
+        new ArrayList<>(List.of("raft-actors.log-archive.directory=" + archive));
+    if (options.shippedSettings()) {
+      return aging(options, id, nodes, settings);
+    }
+    settings.addAll(AgingPlan.of(options).settings());
     settings.add(
         "raft-actors.log-archive.founding-check=5m"); // A busy machine loads the SDK slowly.
     if (!AgingPlan.of(options).isFull()) {

@@ -84,18 +84,40 @@ final class SerialFaults {
     return List.copyOf(done);
   }
 
+  /** Restarts all nodes in turn, including the elder of {@link Levels}. */
+  void restartAll() throws InterruptedException {
+    for (int place = 0; place < options.nodes(); place++) {
+      carryOut(fault(Fault.Kind.TERMINATE, List.of(place)));
+    }
+  }
+
   /** Returns when the cluster has recovered from one fault. TERMINATE is a rolling restart. */
   void strike(Fault.Kind kind) throws IOException, InterruptedException {
     switch (kind) {
       case TERMINATE -> {
         for (int place = 0; place < options.nodes(); place++) {
-          carryOut(fault(kind, List.of(place)));
+          if (!Levels.spares(options, place)) {
+            carryOut(fault(kind, List.of(place)));
+          }
         }
       }
       case RESHAPE -> split();
-      case MEMBERS -> replace(random.nextInt(options.nodes()));
-      default -> carryOut(FaultSchedule.drawOne(random, done.size() + 1, kind, options.nodes()));
+      case MEMBERS -> replace(placeToReplace());
+      default -> carryOut(draw(kind));
     }
+  }
+
+  private int placeToReplace() {
+    int place = random.nextInt(options.nodes());
+    return Levels.spares(options, place) ? placeToReplace() : place;
+  }
+
+  private Fault draw(Fault.Kind kind) {
+    Fault fault = FaultSchedule.drawOne(random, done.size() + 1, kind, options.nodes());
+    boolean killsElder =
+        kind == Fault.Kind.KILL
+            && fault.nodes().stream().anyMatch(place -> Levels.spares(options, place));
+    return killsElder ? draw(kind) : fault;
   }
 
   private Fault fault(Fault.Kind kind, List<Integer> places) {

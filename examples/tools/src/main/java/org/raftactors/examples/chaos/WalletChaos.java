@@ -32,7 +32,9 @@ import org.raftactors.examples.process.NodeProcess;
  * down, so that they fill early. The elder is {@code n3}.
  *
  * <p>The enum {@code Measure} says by how much each measure may rise, and what a run below 600
- * seconds judges.
+ * seconds judges. With {@code --shipped-settings}, nothing is scaled. The ids then outlive the run,
+ * so only the elder's heap, threads and files must level off, and the disks are held to the {@link
+ * DiskPlan}.
  *
  * <p>The run appends its samples to {@code samples.csv}, also by kind of file and object, and
  * writes histograms of the heap of {@code n3} to {@code classes-*.txt}. Old versions and delete
@@ -77,7 +79,10 @@ final class WalletChaos {
         load.openAccounts();
         age(load);
         load.checkMoney("after the load");
-        waiting.require("a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
+        if (!options.shippedSettings()) {
+          waiting.require(
+              "a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
+        }
         restore();
         load.checkMoney("after the restore");
       } catch (ExecutionException | IllegalStateException e) {
@@ -110,7 +115,11 @@ final class WalletChaos {
         findings.doubt("the time was up after " + build + " deployments");
       }
       sampling.get();
-      judge(samples);
+      if (options.shippedSettings()) {
+        judgeWhileDataGrows(samples);
+      } else {
+        judge(samples);
+      }
       samples.add(NODES, Map.of("start/elder", nodes.deploy(ELDER, build)));
       waiting.require("a second build to decide a withdrawal", () -> load.builds() > 1);
       load.stop();
@@ -143,6 +152,16 @@ final class WalletChaos {
       }
     }
     return rounds;
+  }
+
+  private void judgeWhileDataGrows(AgingSamples samples) {
+    String elder = cluster.nodes().get(ELDER).toString();
+    for (Measure measure : List.of(Measure.HEAP, Measure.THREADS, Measure.FILES)) {
+      String name = elder + "." + measure.label();
+      measure.judge(name, samples.of(elder, measure), plan.isFull(), findings);
+      Measure.report(name, samples.of(elder, measure), levels);
+    }
+    DiskPlan.judge(cluster, samples, findings, levels);
   }
 
   private void judge(AgingSamples samples) {
@@ -193,7 +212,7 @@ final class WalletChaos {
     ObjectNode line = nodes.verdict(options).put("kills", kills);
     promptness.report(line);
     load.report(line);
-    line.put("allLevelsJudged", plan.isFull()).set("levels", levels);
+    line.put("allLevelsJudged", plan.isFull() && !options.shippedSettings()).set("levels", levels);
     return Chaos.Result.of(findings, line);
   }
 }
