@@ -3,11 +3,11 @@ package org.raftactors.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
 
@@ -62,10 +62,9 @@ public final class WebCall extends WebRequest {
     if (BAD_ESCAPE.matcher(raw).find() || parts.path().indexOf(NOT_UTF_8) >= 0) {
       return new WebCall(method, raw, List.of(), parts.rawQuery(), headers, body);
     }
-    List<String> segments =
-        Stream.of((method + " " + raw).split("/", -1))
-            .map(each -> new QueryStringDecoder(each).path())
-            .toList();
+    List<String> segments = Arrays.asList(raw.split("/", -1));
+    segments.replaceAll(each -> new QueryStringDecoder(each).path());
+    segments.set(0, method + " " + segments.get(0)); // A method may contain %, but has no escapes.
     String path = ESCAPED_SLASH.matcher(raw).find() ? raw : parts.path();
     return new WebCall(method, path, segments, parts.rawQuery(), headers, body);
   }

@@ -107,7 +107,7 @@ public final class WebRoutes {
 
   CompletionStage<WebReply> answer(WebCall call) {
     return completedFuture(call)
-        .thenCompose(handlerOf(call))
+        .thenCompose(it -> handlerOf(it).apply(it))
         .thenApply(reply -> Objects.requireNonNull(reply, "the handler has returned no reply"))
         .exceptionally(WebRoutes::failed);
   }

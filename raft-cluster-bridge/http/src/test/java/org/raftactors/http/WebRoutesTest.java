@@ -56,6 +56,8 @@ class WebRoutesTest {
     "GET /items/a/b, 404",
     "GET /axb, 404",
     "PUT /items/a, 405",
+    "%47ET /items/a, 405",
+    "% /items/a, 405",
     "HEAD /items/a, 200 a",
     "GET /items/a%2fb, 200 a/b",
     "GET /items/a?q=%fc, 400 The parameter 'q'",
@@ -117,6 +119,13 @@ class WebRoutesTest {
     routes.on("POST /any", call -> ok(call.json(Object.class)));
 
     assertThat(ask("POST /any", "[".repeat(65) + "]".repeat(65))).startsWith("400");
+  }
+
+  @Test
+  void request_isAnswered_ifItsPathOverflowsTheStackOfARule() {
+    routes.on("GET /names/{name:(\\w|-)+}", call -> ok(""));
+
+    assertThat(ask("GET /names/" + "a".repeat(1_000_000), "")).startsWith("500");
   }
 
   private String ask(String request, String body) {

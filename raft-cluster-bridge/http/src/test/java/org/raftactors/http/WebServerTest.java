@@ -132,6 +132,16 @@ class WebServerTest {
   }
 
   @Test
+  void newCaller_isServed_afterMethodsThatLookLikeEscapes() throws IOException {
+    for (int i = 0; i < CONNECTIONS; i++) {
+      callers.send(head("% /a"));
+    }
+
+    awaitCalls(CONNECTIONS);
+    assertThat(callers.ask("GET /new")).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
   void halfSentBodies_makeRoomForNewOnes_whileSmallOnesStay() throws IOException {
     Socket small = callers.send(head("POST /a", "Content-Length: 1", CLOSE));
     List<Socket> large = new ArrayList<>();
