@@ -19,12 +19,15 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Refuses values that Jackson accepts, but that a caller has hardly meant or no codec stores. */
 @SuppressWarnings("serial")
 final class ExactValues extends DelegatingDeserializer {
 
-  /** Jackson would guess the unit of a number. */
+  private static final Pattern NUMBER = Pattern.compile("\\s*-?[\\d.]+\\s*");
+
+  /** Jackson would guess the unit of a number, even of one in quotes. */
   private static final Set<Class<?>> TIMES =
       Set.of(
           Instant.class,
@@ -62,7 +65,8 @@ final class ExactValues extends DelegatingDeserializer {
 
   @Override
   public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-    boolean isText = parser.hasToken(JsonToken.VALUE_STRING);
+    boolean isText =
+        parser.hasToken(JsonToken.VALUE_STRING) && !NUMBER.matcher(parser.getText()).matches();
     Object value = super.deserialize(parser, context);
     String rule;
     if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {

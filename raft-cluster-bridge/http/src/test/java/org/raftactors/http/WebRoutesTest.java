@@ -101,6 +101,8 @@ class WebRoutesTest {
           orders | {"lines": [], "due": "soon"} | 400 The field 'due' must have the type Instant.
           orders | {"lines": [], "day": "x"} | 400 The field 'day' must be one of [MONDAY,
           orders | {"lines": [], "due": 1799000000000} | 400 The field 'due' is not valid: a time
+          orders | {"lines": [], "due": "1799000000000"} | 400 The field 'due' is not valid: a time
+          readings | {"at": " 20300102.5"} | 400 The field 'at' is not valid: a time
           readings | {"at": "2030-01-05T00:30+02:00", "value": 1, "tags": []} | 200 Reading[at=2030-01-05T00:30+02:00
           readings | {"value": 1e999} | 400 The field 'value' is not valid: the number
           readings | {"value": "NaN"} | 400 The field 'value'
