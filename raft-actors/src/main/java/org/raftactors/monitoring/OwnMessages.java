@@ -32,6 +32,7 @@ final class OwnMessages {
           "internal.actor.machine.starting.StagedSource",
           "cluster.ProjectionTarget",
           "cluster.RaftProjection",
+          "cluster.WebRequest",
           "cluster.internal.client.projection.ClusterMarks",
           "cluster.internal.client.projection.Offset",
           "cluster.internal.client.projection.RowPages",

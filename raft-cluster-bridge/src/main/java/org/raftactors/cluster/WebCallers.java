@@ -85,7 +85,8 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
 
   /**
    * Applies a command once for the request's header {@code Idempotency-Key}. A request without that
-   * header gets 400, and another request with the same key and id gets 422.
+   * header gets 400, and another request with the same key and id gets 422. One request can
+   * write only one command for each key, and the stage of another one fails.
    *
    * @param request the HTTP request
    * @param command the command, which should have been validated
@@ -103,7 +104,7 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
     }
     return admit(
         request,
-        () -> client.keys().ofCommand(command),
+        () -> request.useId(client, client.keys().ofCommand(command), command),
         client.hosted().deadline(),
         (key, within) ->
             client

@@ -3,6 +3,9 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +27,7 @@ public class WebRequest {
   private final Function<String, @Nullable String> headers;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private final CompletableFuture<Void> waitsEnded = new CompletableFuture<>();
+  private final Map<List<Object>, Object> commandsWithId = new HashMap<>();
   private volatile @Nullable String content;
   private @Nullable Long firstUse;
 
@@ -107,6 +111,16 @@ public class WebRequest {
       firstUse = now;
     }
     return now - firstUse;
+  }
+
+  /** Returns the key. Its partition would take another command with this id for a retry. */
+  synchronized String useId(RaftClient<?, ?, ?> client, String key, Object command) {
+    Object first = commandsWithId.putIfAbsent(List.of(client, key), command);
+    if (first != null && !first.equals(command)) {
+      throw new IllegalStateException(
+          "a request has one id, so it can write only one command for each key. Join the commands");
+    }
+    return key;
   }
 
   /** Part of the stored format, because a partition keeps a hash of these bytes with each id. */

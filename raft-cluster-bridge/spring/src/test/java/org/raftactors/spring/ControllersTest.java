@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,18 @@ class ControllersTest {
     assertThat(answer("/twice", add("twice", 1), ID, "1")).isEqualTo("200 {\"sum\":2}");
     assertThatThrownBy(() -> context.getBean(Tally.Routes.class).read("a"))
         .hasMessageContaining("forRequest()");
+  }
+
+  @Test
+  void secondWrite_fails_ifItsKeyHasAnotherCommandWithThatId() {
+    String twoKeys = List.of(add("left", 1), add("right", 2)).toString();
+    assertThat(answer("/pair", twoKeys, ID, "1")).isEqualTo("200 {\"sum\":2}");
+    String repeated = List.of(add("same", 1), add("same", 1)).toString();
+    assertThat(answer("/pair", repeated, ID, "1")).isEqualTo("200 {\"sum\":1}");
+
+    String oneKey = List.of(add("pair", 1), add("pair", 2)).toString();
+    assertThat(answer("/pair", oneKey, ID, "1")).startsWith("500 ");
+    assertThat(answer("/sums/pair", null)).isEqualTo("200 {\"sum\":1}");
   }
 
   @Test

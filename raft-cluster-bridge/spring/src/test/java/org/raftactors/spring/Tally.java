@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -117,6 +118,12 @@ class Tally {
     Object twice(@RequestBody Add add) {
       var steps = raft.forRequest();
       return steps.writeRepeatable(add, RaftHttp::ok).thenComposeAsync(first -> steps.write(add));
+    }
+
+    @PostMapping("/pair")
+    CompletionStage<WebReply> pair(@RequestBody List<Add> both) {
+      var steps = raft.forRequest();
+      return steps.write(both.get(0)).thenCompose(first -> steps.write(both.get(1)));
     }
 
     @GetMapping("/sums/{name}")
