@@ -10,12 +10,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
@@ -29,12 +32,17 @@ import org.springframework.util.ReflectionUtils;
 final class JsonFields {
 
   private static final ObjectMapper TREES = new ObjectMapper();
+  private static final Set<Class<?>> WHOLE =
+      Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
 
   private JsonFields() {}
 
   /** Refuses a missing component that is not optional, and a fraction for a whole number. */
   static void requireAll(Object body, byte[] json) {
-    if (body instanceof Record || body instanceof Collection || body instanceof Map) {
+    if (body instanceof Record
+        || body instanceof Collection
+        || body instanceof Object[]
+        || body instanceof Map) {
       try {
         check("", body, TREES.readTree(json));
       } catch (IOException anotherFormat) {
@@ -50,7 +58,7 @@ final class JsonFields {
       throw missing(path);
     } else if (value instanceof Optional<?> optional) {
       optional.ifPresent(present -> check(path, present, json));
-    } else if ((value instanceof Integer || value instanceof Long) && json.doubleValue() % 1 != 0) {
+    } else if (WHOLE.contains(value.getClass()) && json.doubleValue() % 1 != 0) {
       throw new Requests.Refusal(
           400, "The field '" + path + "' must be a whole number, but is " + json + ".");
     } else if (value instanceof String text && !UTF_8.newEncoder().canEncode(text)) {
@@ -59,6 +67,8 @@ final class JsonFields {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);
       }
+    } else if (value instanceof Object[] elements) {
+      check(path, Arrays.asList(elements), json);
     } else if (value instanceof Collection<?> elements && json.isArray()) {
       int index = 0;
       for (Object element : elements) {

@@ -118,6 +118,9 @@ class ControllersTest {
           /orders | {"lines":[{"count":1}]}                   | field 'lines[0].sku'
           /orders | {"lines":[{"sku":"a"}]}                   | field 'lines[0].count'
           /orders | {"lines":[{"sku":"a","count":-1}]}        | must not be negative
+          /parcels | [{"pieces":1}]                           | field '[0].cents'
+          /parcels | [{"cents":19.99,"pieces":1}]             | field '[0].cents' must be a whole
+          /parcels | [{"cents":1,"pieces":1.5}]               | field '[0].pieces' must be a whole
           """)
   void badJson_gets400WithTheField(String path, String json, String text) {
     assertThat(answer(path, json, ID, "bad")).startsWith("400 ").contains(text);

@@ -3,6 +3,7 @@ package org.raftactors.spring;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,6 +58,8 @@ class Tally {
   }
 
   record Order(List<Line> lines, @Nullable String note, Optional<String> coupon) {}
+
+  record Parcel(BigInteger cents, short pieces) {}
 
   static final Codecs<Add, String, Sum> CODECS =
       Codecs.of(Add.class, String.class, Sum.class).withKeys(Add::name, name -> name);
@@ -124,6 +127,11 @@ class Tally {
     CompletionStage<WebReply> pair(@RequestBody List<Add> both) {
       var steps = raft.forRequest();
       return steps.write(both.get(0)).thenCompose(first -> steps.write(both.get(1)));
+    }
+
+    @PostMapping("/parcels")
+    String parcel(@RequestBody Parcel[] parcels) {
+      return "parcels " + parcels.length;
     }
 
     @GetMapping("/sums/{name}")
