@@ -24,9 +24,9 @@ import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Passes the requests of HTTP callers to a client, and turns the outcomes into {@linkplain
- * WebReply#ofWrite statuses}. It works with any server, and is used by many threads. No method but
- * {@link #close} blocks. A stage fails only with what a codec or one of your functions throws, and
- * the server then answers as it does for other exceptions.
+ * WebReply#ofWrite statuses}. It works with any server, and is used by many threads. No method
+ * blocks. A stage fails only with what a codec or one of your functions throws, and the server then
+ * answers as it does for other exceptions.
  *
  * <p><b>Deadlines.</b> A caller may name its timeout in the header {@code Request-Timeout-Ms}. A
  * tenth of it is kept for the network, and the client gets the rest. Without the header, the
@@ -43,18 +43,16 @@ import org.raftactors.internal.support.tracing.Tracing;
  * @param <R> results
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only to themselves.
-public final class WebCallers<C, Q, R> implements AutoCloseable {
+public final class WebCallers<C, Q, R> {
 
   private static final String ID = "Idempotency-Key";
   private static final String TIMEOUT = "Request-Timeout-Ms";
   private static final Pattern MILLIS = Pattern.compile("0*[1-9]\\d{0,7}");
   private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
   private static final Duration USUAL_WAIT = Duration.ofMillis(250);
-  private static final Duration LONGEST_CLOSE = Duration.ofSeconds(8);
   private static final WebReply REUSED =
       WebReply.of(422, "This " + ID + " was used for another request.");
   private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
-  private static final WebReply CLOSED = WebReply.rejected("this node is stopping");
   private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
   private static final WebReply NO_OUTCOME =
       WebReply.of(504, "Unknown: there is no outcome yet. Retry with the same id.");
@@ -62,10 +60,9 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
   private final RaftClient<C, Q, R> client;
   private final ProcessEnvironment process;
   private final WebAdmission admission;
-  private final Set<CompletableFuture<WebReply>> underWay = newSet();
-  private final Set<CompletableFuture<WebReply>> waits = newSet();
+  private final Set<CompletableFuture<WebReply>> waits =
+      Collections.synchronizedSet(new LinkedHashSet<>());
   private volatile boolean waitsHaveEnded;
-  private volatile boolean closed;
 
   /**
    * Makes the callers' side of a client. Keep one for each client.
@@ -85,8 +82,8 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
 
   /**
    * Applies a command once for the request's header {@code Idempotency-Key}. A request without that
-   * header gets 400, and another request with the same key and id gets 422. One request can
-   * write only one command for each key, and the stage of another one fails.
+   * header gets 400, and another request with the same key and id gets 422. One request can write
+   * only one command for each key, and the stage of another one fails.
    *
    * @param request the HTTP request
    * @param command the command, which should have been validated
@@ -180,7 +177,8 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
         request,
         reply -> {
           Duration within = Collections.min(List.of(longest, rest(request, longest)));
-          track(waits, reply);
+          waits.add(reply);
+          var unusedAtEnd = reply.whenComplete((any, failure) -> waits.remove(reply));
           if (waitsHaveEnded || within.isNegative() || within.isZero()) {
             return completedFuture(waitsHaveEnded ? WAIT_ENDED : WebReply.WAIT_EXPIRED);
           }
@@ -196,20 +194,6 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
   public void endWaits() {
     waitsHaveEnded = true;
     List.copyOf(waits).forEach(reply -> reply.complete(WAIT_ENDED));
-  }
-
-  /**
-   * Ends the waits, and answers later requests with 503. It blocks until the requests under way
-   * have their outcomes, and answers the remaining ones with 504 after eight seconds.
-   */
-  @Override
-  public void close() {
-    closed = true;
-    endWaits();
-    var open = List.copyOf(underWay);
-    var all = CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));
-    process.join(process.completeOnTimeout(all.handle((any, failure) -> 0), 0, LONGEST_CLOSE));
-    open.forEach(reply -> reply.complete(NO_OUTCOME));
   }
 
   private interface Work {
@@ -266,11 +250,9 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
       return refuse("The header " + TIMEOUT + rule + wrong.get() + "'.");
     }
     var reply = new CompletableFuture<WebReply>();
-    track(underWay, reply);
     var unused =
-        (closed
-                ? completedFuture(CLOSED)
-                : completedFuture(request).thenCompose(any -> work.apply(reply)))
+        completedFuture(reply)
+            .thenCompose(work)
             .whenComplete(
                 (result, failure) -> {
                   if (failure == null) {
@@ -298,14 +280,5 @@ public final class WebCallers<C, Q, R> implements AutoCloseable {
 
   private static CompletionStage<WebReply> refuse(String reason) {
     return completedFuture(WebReply.of(400, reason));
-  }
-
-  private static void track(Set<CompletableFuture<WebReply>> set, CompletableFuture<WebReply> it) {
-    set.add(it);
-    var unused = it.whenComplete((any, failure) -> set.remove(it));
-  }
-
-  private static Set<CompletableFuture<WebReply>> newSet() {
-    return Collections.synchronizedSet(new LinkedHashSet<>());
   }
 }

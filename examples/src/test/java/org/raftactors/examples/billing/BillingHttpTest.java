@@ -156,17 +156,19 @@ class BillingHttpTest {
 
   @Test
   void rejectedRequest_isToldToRepeat() {
+    BillingApi stopped;
     try (TestCluster cluster = cluster()) {
-      var callers = new WebCallers<>(cluster.remote().client(CODECS), 1);
-      callers.close();
-
-      var routes = new BillingApi(callers).routes();
-      var reply = cluster.await(routes.answer("DELETE /customers/ann", Map.of(), ""));
-
-      assertThat(reply.status()).isEqualTo(504);
-      assertThat(reply.headers()).containsEntry("Retry-After", "1");
-      assertThat(reply.body().toString()).startsWith("There is no outcome yet, so repeat");
+      stopped = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1));
     }
+
+    var answer = stopped.routes().answer("DELETE /customers/ann", Map.of(), "");
+    var reply = answer.toCompletableFuture().join();
+
+    assertThat(reply.status()).isEqualTo(504);
+    assertThat(reply.headers()).containsEntry("Retry-After", "1");
+    assertThat(reply.body().toString())
+        .startsWith("There is no outcome yet, so repeat")
+        .contains("Rejected");
   }
 
   @Test
