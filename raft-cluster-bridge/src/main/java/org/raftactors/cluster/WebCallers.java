@@ -25,8 +25,8 @@ import org.raftactors.internal.support.tracing.Tracing;
 /**
  * Passes the requests of HTTP callers to a client, and turns the outcomes into {@linkplain
  * WebReply#ofWrite statuses}. It works with any server, and is used by many threads. No method
- * blocks. A stage fails only with what a codec or one of your functions throws, and the server then
- * answers as it does for other exceptions.
+ * blocks. A stage fails only at a mistake of your program, as when a codec or one of your functions
+ * throws. The server then answers as it does for other exceptions.
  *
  * <p><b>Deadlines.</b> A caller may name its timeout in the header {@code Request-Timeout-Ms}. A
  * tenth of it is kept for the network, and the client gets the rest. Without the header, the
