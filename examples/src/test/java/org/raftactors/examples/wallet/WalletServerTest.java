@@ -2,6 +2,7 @@ package org.raftactors.examples.wallet;
 
 import static java.net.http.HttpRequest.BodyPublishers.noBody;
 import static java.net.http.HttpRequest.BodyPublishers.ofString;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -108,8 +109,7 @@ class WalletServerTest {
     }
   }
 
-  @Test
-  void json_isValidatedAndAppliedOnce_overTls() throws Exception {
+  private void useTls() throws Exception {
     Path files = directory.resolve("tls");
     new ThrowAwayCa(files).issue("n1");
     var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -125,7 +125,29 @@ class WalletServerTest {
     http = HttpClient.newBuilder().sslContext(context).build();
     scheme = "https";
     own = Map.of("http-tls.certificate", files + "/n1.crt", "http-tls.key", files + "/n1.key");
+  }
 
+  @Test
+  void pipelinedRequests_areAnswered_overTls() throws Exception {
+    useTls();
+    ActorSystem<Void> system = start();
+    URI server = request("").build().uri();
+    var sockets = http.sslContext().getSocketFactory();
+    try (var socket = sockets.createSocket(server.getHost(), server.getPort())) {
+      socket.setSoTimeout(30_000);
+      String both = "GET /a HTTP/1.1\r\n\r\nGET /b HTTP/1.1\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(both.getBytes(UTF_8));
+
+      String replies = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      assertThat(replies.lines()).filteredOn("balance 0"::equals).hasSize(2);
+    } finally {
+      stop(system);
+    }
+  }
+
+  @Test
+  void json_isValidatedAndAppliedOnce_overTls() throws Exception {
+    useTls();
     ActorSystem<Void> system = start();
     try {
       assertThat(order("1", "{'action':'deposit','cents':100}")).isEqualTo("200 {\"balance\":100}");

@@ -7,10 +7,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundInvoker;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -181,7 +183,10 @@ final class Connections {
       awaitsReply = false;
       if (!channel.config().isAutoRead() && channel.isActive()) {
         channel.config().setAutoRead(true);
-        channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER).fireChannelReadComplete();
+        // This decodes the bytes that have waited. The handler of TLS would not pass it on.
+        var tls = channel.pipeline().context(SslHandler.class);
+        ChannelInboundInvoker previous = tls != null ? tls : channel.pipeline();
+        previous.fireChannelRead(Unpooled.EMPTY_BUFFER).fireChannelReadComplete();
       }
     }
 
