@@ -184,18 +184,38 @@ class RoutesPageTest {
       ## The key-value service
 
       Only the example service has these routes, and any node answers for any key. The service also answers `HEAD` wherever it
-      answers `GET`. The comment of [`KvRoutes`](../examples/src/main/java/org/raftactors/examples/kv/KvRoutes.java) explains the read levels, the statuses of a write, the conditional
-      headers and the header `Idempotency-Key`.
+      answers `GET`. Write a `/` in a key as `%2F`. No URL can name the keys `.` and `..`. All answers have `Cache-Control: no-store`.
 
       HEADER
-      GET /kv/{key} | [`level`], [`token`], [`maxLagMs`] | Returns the raw value, with the headers `Raft-Token`, `Kv-Index` and `Kv-Version`. `level` is `linearizable` (the default), `lease`, `at-least` with a log `token`, or `stale` with an optional `maxLagMs`. | 200; 404 if the key is absent; 304 or 412 for a condition; 503
+      GET /kv/{key} | [`level`], [`token`], [`maxLagMs`] | Returns the raw value, with the headers `Raft-Token`, `Kv-Index` and `Kv-Version`. The [`level`](requests.md#reads) is `linearizable` (the default), `lease`, `at-least` with an earlier `Raft-Token` as `token`, or `stale` with `maxLagMs` (10,000). | 200; 400 `unknown-token` if the partition never had that entry; 404 if the key is absent; 304 or 412 for a condition; 503
       PUT /kv/{key} | | Stores the body as the value. The answer has `index`, `term`, `partition` and `version`. | 200, and those of a write
       DELETE /kv/{key} | | Deletes the key. The answer has `index`, `term`, `partition` and `deleted`. | 200, and those of a write
-      POST /kv/{key}/cas | | Compares and sets the value. The body is `{"expect": string or null, "update": string}`. The answer has `swapped` and `actual`. | 200; 409 if the stored value is not UTF-8; and those of a write
-      POST /kv/{key}/add | | Adds to a decimal value. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
+      POST /kv/{key}/cas | | Compares and sets the value. The body is `{"expect": string or null, "update": string}`. The answer has `swapped`, and the compared value as `actual`. | 200; 409 if the stored value is not UTF-8; and those of a write
+      POST /kv/{key}/add | | Adds to a decimal 64-bit integer. An absent key counts as 0. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
       GET /kv-digest | `partition` | Returns a hash of one replica's state. | 200, 503
 
+      `Kv-Version` counts the writes since the key was created. `Kv-Index` is the `index` of the last write, and can fall after a split or merge, whereas versions and tokens stay valid.
       Any request can get 413 or 431 if it exceeds a [limit](limits.md#the-key-value-service).
+
+      | Status of a write | Meaning |
+      |---|---|
+      | 409, 412 | The value or a condition forbids the write. Nothing has changed. |
+      | 410 `result-lost` | The write was applied, but its result is lost, so a `cas` may not have swapped. Read the key, and do not retry. |
+      | 422 | The `Idempotency-Key` was used for another request to this key. |
+      | 503 with `"error":"rejected"` | This attempt has no effect. The answer has a [`cause`](causes.md), `retryCanHelp`, `retryAfterMs` and the header `Retry-After`. The service adds the causes `http-memory-full` and `upgrade-required`. |
+      | any other 5xx | **The write may have happened.** |
+
+      A write is applied once if all its attempts have the same `Idempotency-Key`, of 1 to 255 printable ASCII characters. They then get the same result, or 410.
+      All clients of a key share these values, so choose a new UUID for each operation. After a 5xx or a broken connection, retry until you get 200, 409, 410 or 412,
+      because other answers say nothing about earlier attempts. **Stop five minutes after the first attempt**, because a much later retry could apply the write again.
+
+      Conditions are checked atomically with the write. Keys have neither entity tags nor dates, so `If-Match` with a tag gets 412, and other conditions on tags or dates are ignored.
+
+      | Condition | Effect |
+      |---|---|
+      | `If-None-Match: *` | If the key exists, a `PUT` of UTF-8 text gets 412, and a `GET` gets 304. Other writes always get 400. |
+      | `If-Match: *` | If the key is absent, a `DELETE` gets 412. Other writes always get 400. |
+      | `Content-Range` | A write gets 400. |
       """;
 
   @Test
