@@ -268,9 +268,12 @@ public final class WebCallers<C, Q, R> {
 
   private Duration rest(WebRequest request, Duration usual) {
     long spent = request.nanosSinceFirstUse(process.nanoTime());
+    // A longer deadline would make a partition keep the ids of other callers longer, too.
+    Duration most = Collections.max(List.of(usual, client.hosted().idTimeToLive().dividedBy(2)));
     return request
         .header(TIMEOUT)
         .map(all -> millis(all).multipliedBy(9).dividedBy(10).minusNanos(spent))
+        .map(named -> Collections.min(List.of(named, most)))
         .orElse(usual);
   }
 

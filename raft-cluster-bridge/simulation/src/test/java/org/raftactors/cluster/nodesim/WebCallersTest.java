@@ -89,6 +89,18 @@ class WebCallersTest {
   }
 
   @Test
+  void write_endsAfterHalfOfItsIdsLife_whenItsCallerWouldWaitForHours() {
+    cluster.nodes.node(2).kill();
+    cluster.nodes.node(3).kill();
+    var endless = write(post("", "", ID, "1", TIMEOUT, "99999999"), "a set late");
+
+    cluster.nodes.pass(290);
+    assertThat(endless).isNotDone();
+    cluster.nodes.pass(20);
+    assertThat(endless.getNow(WebReply.of(0, "")).status()).isIn(503, 504);
+  }
+
+  @Test
   void wait_takesNoPlaceAndEndsWithItsTimeItsCallerOrTheStop() {
     WebRequest left = post("", "");
     var gone = await(left, "never");
