@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.internal.runtime.post.CallWalk;
 import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
@@ -231,6 +233,29 @@ class CallControlTest {
 
     assertThat(cluster.tried).isEmpty();
     assertAccepted(it -> it.pause("charge"));
+  }
+
+  @Test
+  void startingNode_doesNotClaimThatThereIsNothingToListOrChange() {
+    cluster = new CallingCluster(3);
+    String id = cluster.send("charge", List.of("a")).get(0);
+    Machine slow = cluster.nodes.node(1);
+    slow.kill();
+    slow.device().hang();
+    slow.start();
+    cluster.nodes.pass(3);
+
+    List<Function<RaftCluster, CompletionStage<?>>> requests =
+        List.of(
+            it -> it.calls().list(Optional.empty(), Optional.empty(), "", 10),
+            it -> it.calls().cancelAll("charge", Duration.ZERO, "", false),
+            it -> it.calls().cancel("a", id, Optional.empty(), false),
+            it -> it.resumeKey(new PartitionId(1), "a", Duration.ZERO));
+    for (var request : requests) {
+      assertThatThrownBy(() -> cluster.nodes.ask(slow, at -> request.apply(at.cluster())))
+          .cause()
+          .isInstanceOfAny(TimeoutException.class, IllegalStateException.class);
+    }
   }
 
   private void assertAccepted(Function<CallControl, CompletionStage<ClusterChange>> request) {

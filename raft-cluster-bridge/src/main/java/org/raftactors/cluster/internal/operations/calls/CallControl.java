@@ -1,6 +1,7 @@
 package org.raftactors.cluster.internal.operations.calls;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.failedStage;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.internal.runtime.post.NodePost;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -52,23 +54,37 @@ public record CallControl(
   public CompletionStage<Page> list(
       Optional<String> kind, Optional<Duration> age, String page, int limit) {
     return (kind.isPresent() && page.isEmpty() ? check(kind.get()) : completedStage(kind))
-        .thenCompose(known -> walk(Action.LIST).all(kind.orElse(""), age, page, limit));
+        .thenCompose(known -> mapped())
+        .thenCompose(map -> walk(Action.LIST).all(kind.orElse(""), age, page, limit));
   }
 
   /** Cancels one call. Its key gets the command of its deadline, unless an outcome comes first. */
   public CompletionStage<Page> cancel(
       String key, String id, Optional<PartitionId> in, boolean silently) {
-    return canceller(silently)
-        .one(key, id, in)
+    return mapped()
+        .thenCompose(map -> canceller(silently).one(key, id, in))
         .whenComplete((done, failure) -> log(done, "the id " + LogText.key(id)));
   }
 
   /** Cancels the old calls of a kind for some seconds. Go on with the {@link Page#next}. */
   public CompletionStage<Page> cancelAll(String kind, Duration age, String page, boolean silently) {
     return (page.isEmpty() || kind.isEmpty() ? check(kind) : completedStage(kind))
+        .thenCompose(known -> mapped())
         .thenCompose(
-            known -> canceller(silently).all(kind, Optional.of(age), page, Integer.MAX_VALUE))
+            map -> canceller(silently).all(kind, Optional.of(age), page, Integer.MAX_VALUE))
         .whenComplete((done, failure) -> log(done, "the kind " + LogText.key(kind)));
+  }
+
+  /** A starting node has no map or an old one, by which the cluster would seem to have no calls. */
+  private CompletionStage<ClusterMap> mapped() {
+    ClusterMap map = state.routingMap();
+    if (map.version() > 0 && map.allows(Feature.CALLS)) {
+      return completedStage(map);
+    }
+    return changes
+        .get()
+        .map(started -> started.latest(TO_CONFIRM))
+        .orElseGet(() -> failedStage(new IllegalStateException(ChangeOutcomes.NOT_STARTED)));
   }
 
   private CallWalk canceller(boolean silently) {

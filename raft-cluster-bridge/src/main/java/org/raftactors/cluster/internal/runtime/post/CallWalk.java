@@ -122,7 +122,7 @@ public final class CallWalk {
     if (named < 0 || listed.size() >= limit || isLate()) {
       return completedStage(page());
     }
-    var partitions = state.map().partitions();
+    var partitions = state.routingMap().partitions();
     MappedPartition home = named == 0 ? partitions.at(0) : partitions.get(new PartitionId(named));
     if (home == null || home.isRetired()) {
       moveOn(new byte[0], -1);
@@ -151,7 +151,7 @@ public final class CallWalk {
     place = next.length > 0 ? next : RowPage.cursorAt(last + 1);
     if (next.length == 0 && last == -1) {
       named =
-          state.map().partitions().all().stream()
+          state.routingMap().partitions().all().stream()
               .filter(each -> each.name().isPresent() && each.id().value() > named)
               .mapToLong(each -> each.id().value())
               .min()
@@ -172,7 +172,7 @@ public final class CallWalk {
    * @param in a named partition, or a partition of a named application
    */
   public CompletionStage<Page> one(String key, String id, Optional<PartitionId> in) {
-    var partitions = state.map().partitions();
+    var partitions = state.routingMap().partitions();
     MappedPartition home = in.isPresent() ? partitions.get(in.get()) : partitions.at(0);
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(in.orElseThrow()));
@@ -206,7 +206,7 @@ public final class CallWalk {
       MappedPartition owner,
       Supplier<@Nullable MappedPartition> owners,
       Letter query) {
-    if (!state.map().allows(Feature.CALLS)) {
+    if (!state.routingMap().allows(Feature.CALLS)) {
       return completedStage(Optional.of(CallPage.of(List.of())));
     }
     byte[] bytes = new Packet(Packet.Kind.CALLS, List.of(query)).encode();

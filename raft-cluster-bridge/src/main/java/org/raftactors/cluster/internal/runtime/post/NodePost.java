@@ -232,7 +232,7 @@ public final class NodePost {
       String text = "the granted time is " + grant.toSeconds() + " s, but must be from 0 to 1 hour";
       return CompletableFuture.failedStage(new IllegalArgumentException(text));
     } else if (!state.map().allows(Feature.SUSPENDED_KEYS)) {
-      return completedStage(false);
+      return nothingFound();
     }
     NodeCarrier carrier = carrierOf(home);
     return carrier
@@ -246,6 +246,13 @@ public final class NodePost {
                   Suspension.of(found.get(0)).request(Suspension.Stage.RESUMED, grant.toMillis());
               return carrier.propose(key, request).thenApply(verdict -> verdict == Post.DONE);
             });
+  }
+
+  /** A node that does not know its cluster yet cannot tell that there is nothing to change. */
+  private CompletionStage<Boolean> nothingFound() {
+    return state.isMapped()
+        ? completedStage(false)
+        : CompletableFuture.failedStage(new IllegalStateException("the node has not started"));
   }
 
   /** See {@link Pairs#redeliver}. */
@@ -271,7 +278,7 @@ public final class NodePost {
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(pair.partition()));
     }
-    CompletionStage<Boolean> done = completedStage(false);
+    CompletionStage<Boolean> done = nothingFound();
     for (Pairs pairs : pairsOf(home)) {
       done = done.thenCompose(before -> before ? completedStage(true) : step.apply(pairs, pair));
     }
