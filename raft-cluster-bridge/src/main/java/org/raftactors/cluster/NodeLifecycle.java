@@ -160,7 +160,7 @@ final class NodeLifecycle {
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
-    NodeCalls.install(system, state);
+    new NodeCalls(system, state, this::changes).install();
     CertifiedNodes.install(system, addresses, state);
     RemotingGate.install(system, settings.formCluster());
   }

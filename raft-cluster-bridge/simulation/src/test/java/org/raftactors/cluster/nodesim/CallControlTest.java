@@ -24,6 +24,8 @@ import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.internal.runtime.post.CallWalk;
 import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
 
@@ -256,6 +258,39 @@ class CallControlTest {
           .cause()
           .isInstanceOfAny(TimeoutException.class, IllegalStateException.class);
     }
+  }
+
+  @Test
+  void nodeWithADamagedCopyOfTheMap_obeysAPauseAndThenCalls() {
+    cluster = new CallingCluster(3);
+    cluster.provider = (node, key) -> CallingCluster.pay(key);
+    assertAccepted(it -> it.pause("charge"));
+    List<String> keys = keys("k", 12);
+    cluster.send("charge", keys);
+    restartWithoutTheMap(cluster.nodes.node(3));
+    cluster.nodes.pass(30);
+    assertThat(cluster.nodes.leaders()).contains("n3");
+    assertThat(cluster.tried).isEmpty();
+
+    assertAccepted(it -> it.unpause("charge"));
+    cluster.nodes.pass(20);
+    assertThat(keys.stream().map(cluster::heard)).containsOnly("paid");
+  }
+
+  /** Deletes the node's log of the system partition, which is replaced only after minutes. */
+  private void restartWithoutTheMap(Machine node) {
+    Site site = cluster.nodes.site;
+    String log =
+        site.logs().of(node.process().clusterId(), new PartitionId(0)).logs().values().stream()
+            .filter(each -> each.machine().equals(node))
+            .findFirst()
+            .orElseThrow()
+            .persistenceId();
+    site.marks(node).add(Site.Mark.LOST_REPLICA);
+    site.deletedJournals().add(log);
+    node.kill();
+    node.device().forget(node.disk().path(NodeConfiguration.DIRECTORY), log);
+    node.start();
   }
 
   private void assertAccepted(Function<CallControl, CompletionStage<ClusterChange>> request) {

@@ -1,8 +1,14 @@
 package org.raftactors.cluster.internal.operations.calls;
 
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.SystemAnswer;
+import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.monitoring.Monitor;
@@ -13,28 +19,41 @@ import org.raftactors.monitoring.Monitor;
  */
 public final class NodeCalls {
 
+  private final ActorSystem<?> system;
   private final NodeState state;
-  private final Monitor monitor;
-  private volatile boolean hasCaughtUp;
+  private final Supplier<Optional<MapChanges>> changes;
+  private final AtomicBoolean isAsking = new AtomicBoolean();
+  private final AtomicBoolean hasCaughtUp = new AtomicBoolean();
 
-  private NodeCalls(NodeState state, Monitor monitor) {
+  public NodeCalls(ActorSystem<?> system, NodeState state, Supplier<Optional<MapChanges>> changes) {
+    this.system = system;
     this.state = state;
-    this.monitor = monitor;
+    this.changes = changes;
   }
 
-  public static void install(ActorSystem<?> system, NodeState state) {
-    NodeCalls calls = new NodeCalls(state, Monitor.get(system));
-    Attempts.get(system).followCluster(kind -> state.routingMap().pausesCalls(kind), calls::nodes);
-    Attempts.get(system).holdNodeWhile(() -> !calls.knowsTheMap() || state.holdsCalls());
+  public void install() {
+    Attempts.get(system).followCluster(kind -> state.routingMap().pausesCalls(kind), this::nodes);
+    Attempts.get(system).holdNodeWhile(() -> !knowsTheMap() || state.holdsCalls());
   }
 
   /** After a start, a node goes by older maps at first, which may lack a pause or some nodes. */
   private boolean knowsTheMap() {
-    if (!hasCaughtUp
-        && monitor.replica(ClusterMap.SYSTEM).filter(own -> own.status().caughtUp()).isPresent()) {
-      hasCaughtUp = true;
+    if (hasCaughtUp.get()) {
+      return true;
+    } else if (state.routingMap().version() > state.map().version() && !isAsking.getAndSet(true)) {
+      system.executionContext().execute(this::confirmBorrowedMap);
     }
-    return hasCaughtUp;
+    var own = Monitor.get(system).replica(ClusterMap.SYSTEM);
+    hasCaughtUp.compareAndSet(false, own.filter(it -> it.status().caughtUp()).isPresent());
+    return hasCaughtUp.get();
+  }
+
+  /** A damaged replica is replaced only after minutes, so another node's map must count, too. */
+  private void confirmBorrowedMap() {
+    var answer = changes.get().orElseThrow().compare(state.routingMap(), ChangeOutcomes.PATIENCE);
+    var isPresent = answer.thenApply(it -> it.orElse(null) instanceof SystemAnswer.Done);
+    var unused = isPresent.whenComplete((yes, failure) -> isAsking.set(false));
+    var unusedEnd = isPresent.thenAccept(yes -> hasCaughtUp.compareAndSet(false, yes));
   }
 
   private int nodes() {

@@ -84,6 +84,22 @@ public final class MapChanges {
     return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
   }
 
+  /** Asks once whether a map is the present one, as a {@link SystemQuery} does. */
+  public CompletionStage<Optional<SystemAnswer>> compare(ClusterMap map, Duration left) {
+    byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(map.version()));
+    return client
+        .read(map.system(), query, ReadLevel.LINEARIZABLE, left)
+        .thenApply(
+            outcome ->
+                outcome instanceof ReadResult.Answered<byte[]> answered
+                    ? Optional.of(decode(answered.result()))
+                    : Optional.empty());
+  }
+
+  private static SystemAnswer decode(byte[] bytes) {
+    return SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
+  }
+
   /**
    * Raises the level of the cluster, unless it is that high. Fails as {@link #change} does.
    *
@@ -193,7 +209,7 @@ public final class MapChanges {
           .thenCompose(
               outcome -> {
                 if (outcome instanceof ProposalResult.Committed<byte[]> committed) {
-                  return decided(committed.result());
+                  return decided(decode(committed.result()));
                 } else if (outcome instanceof ProposalResult.Rejected<byte[]> rejected
                     && rejected.reason() == RejectReason.TOO_LARGE) {
                   return CompletableFuture.completedStage(
@@ -212,18 +228,10 @@ public final class MapChanges {
 
     /** A map that needs no change may be an old one: this node may be cut off. */
     private CompletionStage<SystemAnswer> confirm(ClusterMap map, Duration left) {
-      byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(map.version()));
-      return client
-          .read(map.system(), query, ReadLevel.LINEARIZABLE, left)
-          .thenCompose(
-              outcome ->
-                  outcome instanceof ReadResult.Answered<byte[]> answered
-                      ? decided(answered.result())
-                      : again());
+      return compare(map, left).thenCompose(it -> it.map(this::decided).orElseGet(this::again));
     }
 
-    private CompletionStage<SystemAnswer> decided(byte[] bytes) {
-      SystemAnswer answer = SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
+    private CompletionStage<SystemAnswer> decided(SystemAnswer answer) {
       if (answer instanceof SystemAnswer.Done done) {
         return known(done.version(), end).thenApply(known -> answer);
       } else if (answer instanceof SystemAnswer.Stale stale) {
