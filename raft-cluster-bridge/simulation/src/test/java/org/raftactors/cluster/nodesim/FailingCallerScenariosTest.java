@@ -7,8 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 
 /** Leaders leave a node that alone cannot reach the provider. */
 @Tag("long")
@@ -36,26 +34,6 @@ class FailingCallerScenariosTest {
       assertThat(nodes.findings("calls-fail-on-node"))
           .singleElement()
           .satisfies(finding -> assertThat(finding.node()).contains(new NodeId("n2")));
-    }
-  }
-
-  @Test
-  void nodeThatHoldsItsCallsAlone_getsNoLeaderships() {
-    try (var cluster = new CallingCluster(3)) {
-      cluster.provider = (node, key) -> CallingCluster.pay(key);
-      Machine damaged = cluster.nodes.node(2);
-      String journalOfP0 = damaged.process().clusterId() + "|0|2";
-      damaged.kill();
-      damaged.device().forget(damaged.disk().path(NodeConfiguration.DIRECTORY), journalOfP0);
-      damaged.start();
-      cluster.nodes.pass(100);
-
-      List<String> keys = keys("k", 30);
-      cluster.send("charge", keys);
-      cluster.nodes.pass(5);
-
-      assertThat(keys.stream().map(cluster::heard)).containsOnly("paid");
-      assertThat(cluster.nodes.findings("replica-failed")).hasSize(1);
     }
   }
 

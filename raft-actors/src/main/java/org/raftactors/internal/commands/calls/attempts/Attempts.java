@@ -111,7 +111,7 @@ public final class Attempts implements Extension {
     return Math.max(1, nodes.getAsInt());
   }
 
-  public boolean holdsNode() {
+  boolean holdsNode() {
     return holdsNode.getAsBoolean();
   }
 

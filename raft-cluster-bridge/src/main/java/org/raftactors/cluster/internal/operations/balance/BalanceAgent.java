@@ -176,10 +176,8 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     }
     // A planner of release 0.2.0 would spread the leaders evenly again.
     boolean abstains = briefing.isEmpty() && (isSlow() || !settings.preferredZone().isEmpty());
-    Attempts attempts = Attempts.get(getContext().getSystem());
-    boolean isHeld = attempts.holdsNode(); // Its replica of the system partition may be damaged.
     List<CallFacts.Kind> calls =
-        attempts.status().stream().map(it -> CallFacts.Kind.of(it, isHeld)).toList();
+        Attempts.get(getContext().getSystem()).status().stream().map(CallFacts.Kind::of).toList();
     Traits traits =
         new Traits(settings.preferredZone(), isSlow(), disk.sample(now()), Optional.of(calls));
     poll.replyTo()

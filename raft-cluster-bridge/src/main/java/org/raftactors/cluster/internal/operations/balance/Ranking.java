@@ -95,7 +95,7 @@ record Ranking(List<LeaderReport> reports, Map<NodeId, Rank> ranks, String zone)
     }
     return from.traits().map(LeaderReport.Traits::slow).orElse(true)
         ? "the disk of %s is much slower than the disks of the other nodes".formatted(from.node())
-        : "a kind of call fails or is held on %s".formatted(from.node());
+        : "a kind of call has only failed on %s".formatted(from.node());
   }
 
   private Rank rank(NodeId node) {

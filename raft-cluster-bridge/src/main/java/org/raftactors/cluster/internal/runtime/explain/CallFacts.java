@@ -24,8 +24,8 @@ public record CallFacts(
   /** The parts of a {@link KindStatus} that other nodes need. */
   public record Kind(String name, boolean paused, boolean onlyFails, int running) {
 
-    public static Kind of(KindStatus it, boolean countsAsFailing) {
-      return new Kind(it.kind(), it.isPaused(), it.onlyFails() || countsAsFailing, it.running());
+    public static Kind of(KindStatus it) {
+      return new Kind(it.kind(), it.isPaused(), it.onlyFails(), it.running());
     }
   }
 
@@ -98,7 +98,7 @@ public record CallFacts(
     boolean hasHandlers = kinds.stream().anyMatch(KindStatus::hasHandler);
     Map<String, Kind> byName = new TreeMap<>();
     paused.forEach(name -> byName.put(name, new Kind(name, true, false, 0)));
-    kinds.forEach(kind -> byName.put(kind.kind(), Kind.of(kind, false)));
+    kinds.forEach(kind -> byName.put(kind.kind(), Kind.of(kind)));
     return new CallFacts(
         hasHandlers,
         awaitsResume,
