@@ -284,7 +284,7 @@ public final class Chaos {
   /** The logs come last, so that they include the last faults of the network. */
   private void judgeNodes(Load load, ObjectNode figures) throws IOException, InterruptedException {
     if (options.faults().contains(Fault.Kind.CUT)) {
-      figures.put("healingMs", new Healing(cluster, waiting, findings).judge(load.placed()));
+      figures.put("healingMs", Healing.judge(cluster, waiting, findings, load.placed()));
     }
     judgeFiles(figures);
   }

@@ -7,22 +7,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.testkit.linearizability.RegisterInput;
 
 /**
  * Demands that the service is back within 10 s after a fault of all connections. Each node must
  * then answer a linearizable read of each partition that it could read before. A busy machine can
- * delay one trial, so only a fault after which every trial is late is a violation.
+ * delay one trial, so a fault is a violation only if every trial is late, or if one is late by a
+ * minute.
  */
 final class Healing {
 
   private static final int WITHIN_SECONDS = 10;
   private static final int TRIALS = 3;
+  private static final int RECOVERY_SECONDS = 60;
   private static final int RETRY_MILLIS = 500;
 
   /** TCP's next retransmission comes 24 s after the end of such a cut. */
@@ -32,38 +36,70 @@ final class Healing {
   private static final int FAULT = -1;
 
   /** A read of one partition through one node. */
-  record Use(ChaosNode node, String key) {
+  record Use(String name, BooleanSupplier succeeds) {
     @Override
     public String toString() {
-      return key + " through " + node;
+      return name;
     }
   }
 
-  private final ChaosCluster cluster;
-  private final Waiting waiting;
+  /** Lets time pass. */
+  interface Pause {
+    void pass(long millis) throws InterruptedException;
+  }
+
+  private final List<Link> links;
   private final Findings findings;
+  private final LongSupplier nanos;
+  private final Pause pause;
+  private final Executor threads;
   private long slowestMillis;
 
-  Healing(ChaosCluster cluster, Waiting waiting, Findings findings) {
-    this.cluster = cluster;
-    this.waiting = waiting;
+  Healing(List<Link> links, Findings findings, LongSupplier nanos, Pause pause, Executor threads) {
+    this.links = links;
     this.findings = findings;
+    this.nanos = nanos;
+    this.pause = pause;
+    this.threads = threads;
   }
 
   /**
-   * Cuts all connections for a long time, and later lets a firewall forget them.
+   * Judges real nodes.
    *
    * @param answers show a key of each partition
    * @return the longest time that the service took to return in the trials that passed
    */
-  long judge(List<Placed> answers) throws InterruptedException {
+  static long judge(ChaosCluster cluster, Waiting waiting, Findings findings, List<Placed> answers)
+      throws InterruptedException {
     Map<Long, String> keys = new HashMap<>();
     answers.stream()
         .sorted(Comparator.comparingLong(Placed::ended))
         .forEach(each -> keys.put(each.place().partition(), each.input().key()));
+    NodeClient http = new NodeClient();
     List<Use> uses = new ArrayList<>();
-    cluster.expected().forEach(node -> keys.values().forEach(key -> uses.add(new Use(node, key))));
-    uses.removeAll(late(uses));
+    for (ChaosNode node : cluster.expected()) {
+      for (String key : keys.values()) {
+        uses.add(new Use(key + " through " + node, () -> reads(http, node, key)));
+      }
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      return new Healing(cluster.links(), findings, System::nanoTime, waiting::pass, threads)
+          .judge(uses);
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private static boolean reads(NodeClient http, ChaosNode node, String key) {
+    RegisterInput get = new RegisterInput.Get(key);
+    return Requests.answer(get, Requests.send(http, node.process(), get)).output() != null;
+  }
+
+  /** Cuts all connections for a long time, and later lets a firewall forget them. */
+  long judge(List<Use> all) throws InterruptedException {
+    List<Use> uses = new ArrayList<>(all);
+    uses.removeAll(late(uses, WITHIN_SECONDS));
     if (uses.isEmpty()) {
       findings.doubt("no read succeeded before the last faults of the network");
     } else if (isBackAfter("a cut of " + CUT_MILLIS / 1_000 + " s", Link.Mode.BLACK_HOLE, uses)) {
@@ -77,15 +113,23 @@ final class Healing {
     List<Use> late = List.of();
     for (int trial = 0; trial < TRIALS; trial++) {
       System.err.println("chaos: the service must be back after " + fault);
-      cluster.links().forEach(link -> link.impose(FAULT, mode, 0));
-      waiting.pass(mode == Link.Mode.BLACK_HOLE ? CUT_MILLIS : 0);
-      cluster.links().forEach(link -> link.lift(FAULT));
-      long repaired = System.nanoTime();
-      late = late(uses);
+      links.forEach(link -> link.impose(FAULT, mode, 0));
+      pause.pass(mode == Link.Mode.BLACK_HOLE ? CUT_MILLIS : 0);
+      links.forEach(link -> link.lift(FAULT));
+      long repaired = nanos.getAsLong();
+      late = late(uses, WITHIN_SECONDS);
       if (late.isEmpty()) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - repaired);
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - repaired);
         slowestMillis = Math.max(slowestMillis, millis);
         return true;
+      }
+      // A trial that began amid the back-off of this one could end just before a retransmission.
+      List<Use> lost = late(late, RECOVERY_SECONDS);
+      if (!lost.isEmpty()) {
+        findings.violation(
+            "reads failed for %s s after %s: %s"
+                .formatted(WITHIN_SECONDS + RECOVERY_SECONDS, fault, lost));
+        return false;
       }
     }
     findings.violation(
@@ -95,29 +139,17 @@ final class Healing {
   }
 
   /** Tries all uses at once, again and again, and returns those that do not succeed in time. */
-  private List<Use> late(List<Use> uses) throws InterruptedException {
-    NodeClient http = new NodeClient();
+  private List<Use> late(List<Use> uses, int seconds) throws InterruptedException {
     Set<Use> open = ConcurrentHashMap.newKeySet();
     open.addAll(uses);
-    Predicate<Use> succeeds =
-        use -> {
-          RegisterInput get = new RegisterInput.Get(use.key());
-          return Requests.answer(get, Requests.send(http, use.node().process(), get)).output()
-              != null;
-        };
-    ExecutorService threads = Executors.newCachedThreadPool();
-    try {
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_SECONDS);
-      while (!open.isEmpty() && System.nanoTime() - end < 0) {
-        open.forEach(
-            use ->
-                threads.execute(
-                    () -> open.removeIf(each -> each.equals(use) && succeeds.test(use))));
-        waiting.pass(RETRY_MILLIS);
+    long end = nanos.getAsLong() + TimeUnit.SECONDS.toNanos(seconds);
+    while (!open.isEmpty() && nanos.getAsLong() - end < 0) {
+      for (Use use : open) {
+        threads.execute(
+            () -> open.removeIf(each -> each.equals(use) && use.succeeds().getAsBoolean()));
       }
-      return List.copyOf(open);
-    } finally {
-      threads.shutdown();
+      pause.pass(RETRY_MILLIS);
     }
+    return List.copyOf(open);
   }
 }
