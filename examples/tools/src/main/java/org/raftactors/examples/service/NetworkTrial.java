@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class NetworkTrial {
 
   /** A fault, which has ended or become harmless when this returns. */
-  public interface Fault {
+  private interface Fault {
     void happen() throws Exception;
   }
 
@@ -54,8 +54,26 @@ public final class NetworkTrial {
         });
   }
 
+  /**
+   * The machine that leads the most partitions loses its power, and so closes no connection. It
+   * boots and starts its node at once, but its network returns only after a time. So the outage
+   * includes that node's return, but not the start of its JVM.
+   */
+  public ObjectNode reboot(int seconds) throws Exception {
+    return underLoad(
+        () -> {
+          Node lost = service.leader();
+          network.isolate(lost.host());
+          ((Network.Machine) lost.host()).reboot();
+          lost.process().awaitExit();
+          service.launch(lost, false);
+          TimeUnit.SECONDS.sleep(seconds);
+          network.reconnect();
+        });
+  }
+
   /** Returns the outage after any fault, and the seconds until the first write succeeded. */
-  public ObjectNode underLoad(Fault fault) throws Exception {
+  private ObjectNode underLoad(Fault fault) throws Exception {
     ObjectNode figures = JsonNodeFactory.instance.objectNode();
     try (var load = ServiceLoad.impatient(service)) {
       load.offer(

@@ -80,17 +80,9 @@ class NetworkIT {
     assertHealed(trial.vanish());
   }
 
-  /** The fault ends when the node is ready, since callers of a starting node must fail. */
   @Test
   void service_returns_afterAMachineReboots() throws Exception {
-    assertHealed(
-        trial.underLoad(
-            () -> {
-              Node leader = wallet.leader();
-              ((Network.Machine) leader.host()).reboot();
-              leader.process().awaitExit();
-              wallet.start();
-            }));
+    assertHealed(trial.reboot(60));
   }
 
   /** The node lacks about 2 MB of log, which its link carries in 16 s. */
