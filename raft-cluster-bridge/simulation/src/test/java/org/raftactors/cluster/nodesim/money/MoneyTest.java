@@ -1,0 +1,91 @@
+package org.raftactors.cluster.nodesim.money;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.nodesim.process.World;
+
+/** What the judge excuses in a cluster whose level may rise so far that it forgets idle pairs. */
+class MoneyTest {
+
+  private static final String FROM = Bank.ACCOUNTS.get(0);
+  private static final String TO = Bank.ACCOUNTS.get(1);
+
+  private final World world = new World(1);
+  private final Money money = new Money(world, "b");
+
+  @BeforeEach
+  void allowForgetting() {
+    money.expectForgetting(Pair.Forgetting.PERHAPS_LATER);
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  @Test
+  void differingNumbers_areAViolation_ifTheRestoredStateHasNoMarkOfThePair() {
+    restoreAndListDifferingNumbers(new Books());
+
+    assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is listed without a cause");
+  }
+
+  @Test
+  void differingNumbers_areExcused_ifThePairWasBeingForgottenInTheRestoredState() {
+    restoreAndListDifferingNumbers(withMarks(OptionalLong.of(5)));
+
+    assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
+  }
+
+  @Test
+  void retiredMarkOfLastingAccounts_isAViolation_ifTheLevelHasNotRisen() {
+    deliverAMessage();
+    money.demandExact(withMarks(OptionalLong.of(5)), true);
+
+    assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is being forgotten");
+  }
+
+  @Test
+  void stateAtRest_isAccepted_withALiveMarkOrAfterTheLevelHasRisen() {
+    deliverAMessage();
+    money.demandExact(withMarks(OptionalLong.empty()), true);
+    money.demandExact(withMarks(OptionalLong.of(5)), false);
+
+    assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
+  }
+
+  private void restoreAndListDifferingNumbers(Books first) {
+    money.beginWith(first, new Money(world, "a"));
+    var item = new StalledPair(new PartitionId(1), FROM, TO, false, 2, 1, 0, 2, Optional.empty());
+    money.listed(List.of(item), 0, false);
+  }
+
+  private void deliverAMessage() {
+    money.pair(FROM, TO).reminded(new Order(TO, Order.Kind.CREDIT, "b1", 0, "-"), 0);
+  }
+
+  /** Returns a state in which one message has arrived. */
+  private static Books withMarks(OptionalLong retiredAt) {
+    Books.Numbers numbers = new Books.Numbers();
+    numbers.sent = new Books.Mark(1, 0, 0, 7, "");
+    numbers.received = numbers.sent;
+    numbers.retiredAt = retiredAt;
+    Books books = new Books();
+    books.pairs.put(Money.nameOf(FROM, TO), numbers);
+    return books;
+  }
+
+  private void awaitVerdict() {
+    world.runFor(Duration.ZERO);
+  }
+}
