@@ -1,7 +1,11 @@
 package org.raftactors.internal.network.link;
 
+import static jdk.net.ExtendedSocketOptions.TCP_KEEPCOUNT;
+import static jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE;
+import static jdk.net.ExtendedSocketOptions.TCP_KEEPINTERVAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -57,10 +61,12 @@ class TcpLinksTest {
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final TestInbox<RaftPartition.Command> inbox = TestInbox.create();
 
+  private static LinkSettings settings(Duration timeout) {
+    return new LinkSettings(true, HOST, HOST, 0, PENDING, LinkSettings.LEAST_FRAME_LIMIT, timeout);
+  }
+
   private TcpLinks links(Duration timeout) throws IOException {
-    LinkSettings settings =
-        new LinkSettings(true, HOST, HOST, 0, PENDING, LinkSettings.LEAST_FRAME_LIMIT, timeout);
-    TcpLinks made = new TcpLinks(HOST, settings, null, Runnable::run);
+    TcpLinks made = new TcpLinks(HOST, settings(timeout), null, Runnable::run);
     resources.add(made);
     return made;
   }
@@ -144,6 +150,52 @@ class TcpLinksTest {
     to.close();
 
     assertThat(lost).succeedsWithin(CEILING).isEqualTo(true);
+  }
+
+  @Test
+  void link_isBlocked_whenItCannotBeOpened() throws IOException {
+    TcpLinks to = links();
+    ReplicaLinks.Link link = links().to(to.address());
+    assertThat(link.isBlocked()).as("before it is needed").isFalse();
+    CompletableFuture<Boolean> blockedAtLoss = new CompletableFuture<>();
+    var unused = link.onLoss(() -> blockedAtLoss.complete(link.isBlocked()));
+    awaitOpen(() -> link.send(small(0)));
+
+    to.close();
+
+    assertThat(blockedAtLoss).succeedsWithin(CEILING).isEqualTo(false);
+    await().atMost(CEILING).until(() -> !link.send(small(1)) && link.isBlocked());
+  }
+
+  @Test
+  void incomingLink_isGivenUpByTheOperatingSystem_afterNinetySeconds() throws IOException {
+    CompletableFuture<SocketChannel> accepted = new CompletableFuture<>();
+    LinkLoop.Acceptor acceptor =
+        new LinkLoop.Acceptor() {
+          @Override
+          public boolean isWelcome(byte[] greeting) {
+            return true;
+          }
+
+          @Override
+          public void accepted(Wire wire) {
+            accepted.complete(wire.channel());
+          }
+        };
+    ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress(LOCAL, 0));
+    LinkLoop loop = new LinkLoop(server, acceptor, settings(CEILING), null, Runnable::run);
+    resources.add(loop::stop);
+    new Thread(loop).start();
+
+    try (Socket other = new Socket(LOCAL, server.socket().getLocalPort())) {
+      other.getOutputStream().write(new byte[LinkGreeting.BYTES]);
+      SocketChannel channel = done(accepted);
+      resources.add(channel);
+
+      assertThat(channel.socket().getKeepAlive()).as("keepalive").isTrue();
+      int probing = channel.getOption(TCP_KEEPCOUNT) * channel.getOption(TCP_KEEPINTERVAL);
+      assertThat(channel.getOption(TCP_KEEPIDLE) + probing).isEqualTo(90);
+    }
   }
 
   @Test

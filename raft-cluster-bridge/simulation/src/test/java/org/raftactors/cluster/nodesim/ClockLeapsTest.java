@@ -172,7 +172,11 @@ class ClockLeapsTest {
       leap(node, Duration.ofDays(-30));
       writeFor(node, 5);
       leap(node, Duration.ofDays(30));
-      writeFor(node, 75);
+      // Ids age only with entries of their partition, and a new id would renew those beside it.
+      for (int second = 0; second < 75; second += 5) {
+        node.ask(at -> at.propose("bob", "bob note")).resultOrThrow();
+        node.cluster.pass(5);
+      }
       assertThat(node.cluster.site.logs().newestTimestamp())
           .isAfter(Instant.ofEpochMilli(node.cluster.node(1).clock().millis()).minusSeconds(60));
 

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Application;
@@ -90,10 +92,12 @@ class LeaderlessReadinessTest {
     assertThat(problems(one)).isNotEmpty();
   }
 
-  @Test
-  void node_isOutOfService_whileAReplicaStarts() {
+  /** Only with all other voters down is the partition sure to be without a leader. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void node_isOutOfService_whileAReplicaStarts(int otherVotersDown) {
     Machine one = holders.get(0);
-    holders.subList(0, 2).forEach(Machine::kill);
+    holders.subList(0, 1 + otherVotersDown).forEach(Machine::kill);
     one.application().spoil(new Defect(Symptom.HANGS, "create"::equals, false));
     one.start();
     cluster.pass(20);

@@ -49,6 +49,17 @@ class SharedConnectionsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void incomingSockets_getKeepalive_ifTheNodeOwnsItsActorSystem(boolean owns) {
+    try (CountingCluster cluster = new CountingCluster(1, owns ? OWNERS : GUESTS)) {
+      cluster.pass(35);
+
+      assertThat(cluster.world.counters().containsKey("incoming sockets get keepalive"))
+          .isEqualTo(owns);
+    }
+  }
+
   @Test
   void nodesThatOwnTheirActorSystems_resetEarly() {
     try (CountingCluster cluster = new CountingCluster(3, OWNERS)) {

@@ -46,6 +46,8 @@ class WebCallersTest {
 
     assertThat(answer(write(post("", "x", ID, "2"), "a set new")).status()).isEqualTo(200);
     assertThat(answer(write(post("x", "", ID, "2"), "a set new")).status()).isEqualTo(422);
+    assertThat(answer(write(post("", "y", ID, "2"), "a set new")).status()).isEqualTo(422);
+    assertThat(answer(write(post("y", "x", ID, "2"), "a set new")).status()).isEqualTo(422);
     assertThat(answer(write(post("", "", ID, " "), "a set bad")).toString()).contains("400", ID);
     assertThat(answer(write(post("", "", ID, "\u00e9"), "a set bad")).status()).isEqualTo(400);
     assertThat(answer(write(post("", "", ID, "3", TIMEOUT, "1s"), "a set bad")).toString())

@@ -29,4 +29,9 @@ final class SimulatedSockets implements RemotingSockets {
     addresses.forEach(address -> found.put(address, endpoint.socketsTo(address)));
     return found;
   }
+
+  @Override
+  public void checkIncoming(ClassicActorSystemProvider system) {
+    endpoint.network().world().count("incoming sockets get keepalive");
+  }
 }
