@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -37,7 +38,7 @@ final class ExactValues extends DelegatingDeserializer {
           Duration.class);
 
   private static final Set<Class<?>> FRACTIONS =
-      Set.of(Double.class, double.class, Float.class, float.class);
+      Set.of(Double.class, double.class, Float.class, float.class, BigDecimal.class);
 
   private ExactValues(JsonDeserializer<?> reader) {
     super(reader);
@@ -69,7 +70,9 @@ final class ExactValues extends DelegatingDeserializer {
         parser.hasToken(JsonToken.VALUE_STRING) && !NUMBER.matcher(parser.getText()).matches();
     Object value = super.deserialize(parser, context);
     String rule;
-    if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {
+    if (value instanceof BigDecimal amount && Math.abs((long) amount.scale()) > 300) {
+      rule = "the exponent must be between -300 and 300."; // A sum could otherwise take hours.
+    } else if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {
       rule = "the number must be finite.";
     } else if (value instanceof String text && !UTF_8.newEncoder().canEncode(text)) {
       rule = "the text has half of a surrogate pair.";

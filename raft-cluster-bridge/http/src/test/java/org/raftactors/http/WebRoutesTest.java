@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -31,6 +32,8 @@ class WebRoutesTest {
 
   record Amount(long cents) {}
 
+  record Price(BigDecimal euros) {}
+
   record Reading(OffsetDateTime at, double value, List<String> tags) {}
 
   private final WebRoutes routes =
@@ -39,6 +42,7 @@ class WebRoutesTest {
           .on("GET /items/{name}", call -> ok(call.path("name") + call.query("q").orElse("")))
           .on("GET /a.b", call -> ok(call.header("X-Name").orElse("") + call.path("misspelt")))
           .on("POST /readings", call -> ok(call.json(Reading.class)))
+          .on("POST /prices", call -> ok(call.json(Price.class)))
           .on("POST /amounts", call -> ok(call.json(Amount.class)))
           .on("POST /orders", call -> ok(call.json(Order.class)));
 
@@ -103,6 +107,10 @@ class WebRoutesTest {
           orders | {"lines": [], "due": 1799000000000} | 400 The field 'due' is not valid: a time
           orders | {"lines": [], "due": "1799000000000"} | 400 The field 'due' is not valid: a time
           readings | {"at": " 20300102.5"} | 400 The field 'at' is not valid: a time
+          prices | {"euros": 19.90} | 200 Price[euros=19.90]
+          prices | {"euros": 1e3} | 200 Price[euros=1E+3]
+          prices | {"euros": 1e99999999} | 400 The field 'euros' is not valid: the exponent
+          prices | {"euros": 1e-99999999} | 400 The field 'euros' is not valid: the exponent
           readings | {"at": "2030-01-05T00:30+02:00", "value": 1, "tags": []} | 200 Reading[at=2030-01-05T00:30+02:00
           readings | {"value": 1e999} | 400 The field 'value' is not valid: the number
           readings | {"value": "NaN"} | 400 The field 'value'

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,6 +64,9 @@ final class JsonFields {
           400, "The field '" + path + "' must be a whole number, but is " + json + ".");
     } else if (value instanceof String text && !UTF_8.newEncoder().canEncode(text)) {
       throw new Requests.Refusal(400, "The field '" + path + "' has half of a surrogate pair.");
+    } else if (value instanceof BigDecimal amount && Math.abs((long) amount.scale()) > 300) {
+      throw new Requests.Refusal( // A sum could otherwise take hours.
+          400, "The field '" + path + "' must have an exponent between -300 and 300.");
     } else if (value instanceof Record && json.isObject()) {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);

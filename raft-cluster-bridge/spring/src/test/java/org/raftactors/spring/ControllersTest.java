@@ -114,6 +114,8 @@ class ControllersTest {
           /add    | null                                      | needs a body
           /bare   | {"by":1}                                  | field 'name'
           /orders | {}                                        | field 'lines'
+          /orders | {"lines":[],"tip":1e99999999}             | field 'tip' must have an exponent
+          /orders | {"lines":[],"tip":"1e-99999999"}          | field 'tip' must have an exponent
           /orders | {"lines":[null]}                          | field 'lines[0]'
           /orders | {"lines":[{"count":1}]}                   | field 'lines[0].sku'
           /orders | {"lines":[{"sku":"a"}]}                   | field 'lines[0].count'

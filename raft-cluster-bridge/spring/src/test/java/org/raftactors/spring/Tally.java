@@ -3,6 +3,7 @@ package org.raftactors.spring;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,7 +58,7 @@ class Tally {
     }
   }
 
-  record Order(List<Line> lines, @Nullable String note, Optional<String> coupon) {}
+  record Order(List<Line> lines, @Nullable String note, Optional<BigDecimal> tip) {}
 
   record Parcel(BigInteger cents, short pieces) {}
 
