@@ -38,6 +38,7 @@ final class OwnMessages {
           "cluster.internal.client.projection.RowPages",
           "cluster.internal.client.projection.Runner",
           "cluster.work.OutboxFormat",
+          "http.WebCall",
           "journal.machine.Answer",
           "journal.machine.Command",
           "journal.machine.In",

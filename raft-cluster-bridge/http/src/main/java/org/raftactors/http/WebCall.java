@@ -76,7 +76,7 @@ public final class WebCall extends WebRequest {
    */
   public String path(String name) {
     if (!names.contains(name)) {
-      throw new IllegalArgumentException("the route of '" + this + "' has no {" + name + "}");
+      throw new IllegalArgumentException("the route has no parameter {" + name + "}");
     }
     return segments.get(names.indexOf(name));
   }

@@ -3,6 +3,7 @@ package org.raftactors.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.WebReply;
+import org.raftactors.monitoring.LogText;
 
 class WebRoutesTest {
 
@@ -122,6 +124,15 @@ class WebRoutesTest {
           """)
   void json_isReadStrictlyAndAFaultNamesItsField(String path, String body, String reply) {
     assertThat(ask("POST /" + path, body)).startsWith(reply);
+  }
+
+  @Test
+  void misspeltParameter_isNamedInTheLogWithoutThePath() {
+    var call = WebCall.of("GET", "/ann", name -> null, new byte[0]);
+
+    assertThat(LogText.redact(catchThrowable(() -> call.path("misspelt"))))
+        .hasMessageContaining("{misspelt}")
+        .hasMessageNotContaining("ann");
   }
 
   @Test
