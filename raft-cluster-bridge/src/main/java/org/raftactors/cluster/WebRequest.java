@@ -116,7 +116,7 @@ public class WebRequest {
   /** Returns the key. Its partition would take another command with this id for a retry. */
   synchronized String useId(RaftClient<?, ?, ?> client, String key, Object command) {
     Object first = commandsWithId.putIfAbsent(List.of(client, key), command);
-    if (first != null && !first.equals(command)) {
+    if (first != null && first != command) { // An equal command can be a second line of an order.
       throw new IllegalStateException(
           "a request has one id, so it can write only one command for each key. Join the commands");
     }

@@ -26,8 +26,9 @@ import org.raftactors.fixtures.Retry;
 
 /**
  * Bounds the bytes that three nodes allocate for a lone request on the leader's node. The bounds
- * are about a tenth above the figures without the second compiler, which only lowers them. Timers,
- * elections and other tests only add to a sample, so the test samples until some are low enough.
+ * are at least a tenth above the figures without the second compiler, which only lowers them.
+ * Timers, elections and other tests only add to a sample, so the test samples until some are low
+ * enough.
  */
 @Tag("long")
 class AllocationTest {

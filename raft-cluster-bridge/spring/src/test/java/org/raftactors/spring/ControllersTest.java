@@ -168,7 +168,7 @@ class ControllersTest {
     String twoKeys = List.of(add("left", 1), add("right", 2)).toString();
     assertThat(answer("/pair", twoKeys, ID, "1")).isEqualTo("200 {\"sum\":2}");
     String repeated = List.of(add("same", 1), add("same", 1)).toString();
-    assertThat(answer("/pair", repeated, ID, "1")).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/pair", repeated, ID, "1")).startsWith("500 ");
 
     String oneKey = List.of(add("pair", 1), add("pair", 2)).toString();
     assertThat(answer("/pair", oneKey, ID, "1")).startsWith("500 ");
