@@ -431,7 +431,7 @@ final class LinkLoop implements Runnable {
         end(link, connection, new IOException("one of the two nodes has a new certificate"));
       } else if (connection != null && link.isSilent(connection, now, timeout)) {
         link.discardUnsent(connection);
-        end(link, connection, new IOException("no answer for " + settings.timeout()));
+        end(link, connection, new IOException("no answer for at least " + settings.timeout()));
       }
     }
     List<Guest> late = guests.stream().filter(g -> now - g.since > GREETING_NANOS).toList();

@@ -16,6 +16,7 @@ import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
+import org.raftactors.internal.network.remoting.Congestion;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.util.BackOff;
 import org.slf4j.Logger;
@@ -100,6 +101,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   private final boolean forClients;
   private final LinkAddress address;
   private final LinkLoop loop;
+  private final Congestion congestion;
   private final long maxPendingBytes;
   private final long patience;
   private final AtomicBoolean wanted = new AtomicBoolean();
@@ -125,11 +127,18 @@ final class OutboundLink implements ReplicaLinks.Link {
    * @param address of the other side
    * @param loop that opens and watches it
    * @param settings of the links
+   * @param congestion learns the times of the answers, and lengthens the time-out
    */
-  OutboundLink(boolean forClients, LinkAddress address, LinkLoop loop, LinkSettings settings) {
+  OutboundLink(
+      boolean forClients,
+      LinkAddress address,
+      LinkLoop loop,
+      LinkSettings settings,
+      Congestion congestion) {
     this.forClients = forClients;
     this.address = address;
     this.loop = loop;
+    this.congestion = congestion;
     this.maxPendingBytes = settings.maxPendingBytes();
     this.patience = settings.timeout().toNanos() / 8; // half of the time between two pings
     this.notBefore = System.nanoTime();
@@ -391,7 +400,8 @@ final class OutboundLink implements ReplicaLinks.Link {
    */
   boolean isSilent(Connection connection, long now, long timeout) {
     if (connection.awaitsPong) {
-      return now - connection.silentSince > timeout;
+      long allowed = connection == open ? congestion.linkTimeout(address.host(), timeout) : timeout;
+      return now - connection.silentSince > allowed;
     }
     if (connection == open && now - connection.pingedAt > (connection.used ? patience : QUIET)) {
       connection.used = false;
@@ -448,6 +458,8 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   /** The other side has read all up to the last ping, or still reads what precedes it. */
   void heard(Connection connection, byte pong) {
+    long took = System.nanoTime() - connection.pingedAt;
+    congestion.answered(address.host(), pong == InboundLink.STILL_READING ? Long.MAX_VALUE : took);
     if (pong == InboundLink.STILL_READING) {
       connection.silentSince = System.nanoTime();
       return;
@@ -455,8 +467,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     connection.isOutdatedThere |= pong == InboundLink.PONG_OUTDATED;
     connection.awaitsPong = false;
     // Slower answers have waited in a queue or for a processor.
-    connection.fastestPong =
-        Math.min(connection.fastestPong, System.nanoTime() - connection.pingedAt);
+    connection.fastestPong = Math.min(connection.fastestPong, took);
     roundTrip = connection.fastestPong;
     if (open == null && connection == current) {
       backOff = backOff.reset();

@@ -17,8 +17,10 @@ import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.network.remoting.Congestion;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private final LinkSettings settings;
   private final LongFrames longFrames;
   private final LinkLoop loop;
+  private final Congestion congestion = Congestion.of(ProcessEnvironment.real());
   private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas =
       new ConcurrentHashMap<>();
   private final Map<LinkAddress, OutboundLink> links = new ConcurrentHashMap<>();
@@ -141,7 +144,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     if (links.size() >= MAX_LINKS) {
       links.values().removeIf(link -> !link.isOpen());
     }
-    return links.computeIfAbsent(other, to -> new OutboundLink(forClients, to, loop, settings));
+    return links.computeIfAbsent(
+        other, to -> new OutboundLink(forClients, to, loop, settings, congestion));
   }
 
   @Override

@@ -57,7 +57,8 @@ import scala.Option;
  * <p>On a narrow link, pings and their answers wait behind large messages. So <b>marks</b> travel
  * between such messages, and show both sides that bytes still arrive. A mark is an {@code
  * ActorIdentity} that names the other side's address. The sender asks for one, and sends one
- * unasked. No connection is reset while marks arrive, or while a full socket still drains.
+ * unasked. No connection is reset while marks arrive, or while a full socket still drains. While
+ * there is {@link Congestion}, an owner waits as long as any other process.
  */
 public final class ConnectionWatch implements Extension {
 
@@ -95,6 +96,7 @@ public final class ConnectionWatch implements Extension {
   private final ActorSystem<?> system;
   private final ProcessEnvironment process;
   private final RemotingSockets sockets;
+  private final Congestion congestion;
   private final boolean isOn;
   private final Duration tick;
   private final long attemptTicks;
@@ -105,7 +107,7 @@ public final class ConnectionWatch implements Extension {
 
   // Only the actor uses the following three.
 
-  /** By their paths, which the answers repeat. */
+  /** By their paths, which the answers repeat together with the time of sending. */
   private final Map<String, Ping> unanswered = new HashMap<>();
 
   private long ticks;
@@ -116,6 +118,7 @@ public final class ConnectionWatch implements Extension {
     this.process = ProcessEnvironment.of(system);
     this.tickedAt = process.nanoTime();
     this.sockets = process.shared(RemotingSockets.class, ArterySockets::new);
+    this.congestion = Congestion.of(process);
     this.isOn = sockets.areUsedBy(system);
     Config config = system.settings().config();
     this.tick = isOn ? tickOf(config) : SHORTEST_TICK;
@@ -205,10 +208,11 @@ public final class ConnectionWatch implements Extension {
   }
 
   private void onAnswer(ActorIdentity answer) {
-    String id = String.valueOf(answer.correlationId());
-    Ping ping = unanswered.remove(id);
+    String[] id = String.valueOf(answer.correlationId()).split(" ", 2);
+    Ping ping = id.length == 2 ? unanswered.remove(id[0]) : null;
     WatchedAddress state = ping == null ? null : watched.get(ping.address());
     if (ping != null && state != null) {
+      congestion.answered(ping.address().host().get(), process.nanoTime() - Long.parseLong(id[1]));
       int resets = state.resets();
       state.answered(ping.lane());
       if (state.resets() < resets) {
@@ -216,7 +220,7 @@ public final class ConnectionWatch implements Extension {
       }
     } else {
       watched.entrySet().stream()
-          .filter(each -> each.getKey().toString().equals(id))
+          .filter(each -> each.getKey().toString().equals(id[0]))
           .forEach(each -> each.getValue().marked());
     }
   }
@@ -224,7 +228,6 @@ public final class ConnectionWatch implements Extension {
   private void onTick(ActorRef<Object> self) {
     long now = process.nanoTime();
     long missedTicks = (now - tickedAt) / tick.toNanos() - 1;
-    long leastTicks = isOwned ? 0 : ticksIfShared;
     tickedAt = now;
     Set<Address> silent =
         watched.entrySet().stream()
@@ -235,6 +238,8 @@ public final class ConnectionWatch implements Extension {
     watched.forEach(
         (address, state) -> {
           int resets = state.resets();
+          long leastTicks =
+              isOwned && !congestion.affects(address.host().get()) ? 0 : ticksIfShared;
           state.paused(missedTicks, leastTicks);
           List<Lane> lanes = state.tick(found.getOrDefault(address, List.of()), leastTicks);
           if (resets == 0 && state.resets() > 0) {
@@ -255,7 +260,7 @@ public final class ConnectionWatch implements Extension {
   private void send(Ping ping, ActorRef<Object> self) {
     String path = ping.path();
     unanswered.put(path, ping);
-    tell(path, new Identify(path), self);
+    tell(path, new Identify(path + " " + process.nanoTime()), self);
   }
 
   /** A selection would be dropped in untrusted mode, and would pierce a quarantine. */

@@ -43,6 +43,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.AppendRequest;
+import org.raftactors.internal.network.remoting.Congestion;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.loop.SocketReader.Next;
 import org.raftactors.internal.support.memory.HeapShare;
@@ -280,7 +281,9 @@ class TcpLinksTest {
       LinkLoop loop = new LinkLoop(server, links(), settings, null, Runnable::run);
       loop.stop();
       resources.add(loop::run); // A stopped loop only closes its selector.
-      OutboundLink link = new OutboundLink(false, new LinkAddress(HOST, 1, 1, 1), loop, settings);
+      OutboundLink link =
+          new OutboundLink(
+              false, new LinkAddress(HOST, 1, 1, 1), loop, settings, new Congestion(() -> 0));
       var connection = new OutboundLink.Connection(new Wire.Plain(out));
       link.opening(connection, System.nanoTime() - 2 * timeout);
       assertThat(link.isSilent(connection, System.nanoTime(), timeout)).isTrue();
@@ -293,6 +296,37 @@ class TcpLinksTest {
       assertThat(link.isSilent(connection, System.nanoTime(), timeout)).isFalse();
       assertThat(link.isOpen()).as("the ping itself has no answer yet").isFalse();
       assertThat(link.isSilent(connection, System.nanoTime() + 2 * timeout, timeout)).isTrue();
+    }
+  }
+
+  @Test
+  void openLink_mayBeSilentTenTimesAsLong_whileItsHostIsCongested() throws IOException {
+    long timeout = Duration.ofHours(1).toNanos();
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open().bind(new InetSocketAddress(LOCAL, 0));
+        SocketChannel out = SocketChannel.open(server.getLocalAddress())) {
+      var settings = new LinkSettings(true, HOST, HOST, 0, PENDING, 1 << 20, Duration.ofHours(1));
+      LinkLoop loop = new LinkLoop(server, links(), settings, null, Runnable::run);
+      loop.stop();
+      resources.add(loop::run);
+      Congestion congestion = new Congestion(() -> 0);
+      var link =
+          new OutboundLink(false, new LinkAddress(HOST, 1, 1, 1), loop, settings, congestion);
+      var connection = new OutboundLink.Connection(new Wire.Plain(out));
+      link.opening(connection, System.nanoTime());
+      link.heard(connection, (byte) 0);
+      congestion.answered(HOST, 0); // A slow machine may have made that answer late.
+      link.heard(connection, InboundLink.STILL_READING);
+      link.heard(connection, InboundLink.STILL_READING);
+      long pingedAt = System.nanoTime() + timeout;
+      assertThat(link.isSilent(connection, pingedAt, timeout)).isFalse();
+      assertThat(link.isSilent(connection, pingedAt + 2 * timeout, timeout)).isTrue();
+
+      link.heard(connection, InboundLink.STILL_READING);
+
+      long heardAt = System.nanoTime();
+      assertThat(link.isSilent(connection, heardAt + 9 * timeout, timeout)).isFalse();
+      assertThat(link.isSilent(connection, heardAt + 11 * timeout, timeout)).isTrue();
     }
   }
 

@@ -135,6 +135,27 @@ class NarrowLinksTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void node_catchesUpWithoutAReset_whileAFullQueueStallsItsConnections(boolean bySnapshots) {
+    try (CountingCluster cluster = cluster(3, 4, bySnapshots)) {
+      Machine late = cluster.site.machines().get(2);
+      late.kill();
+      cluster.pass(5);
+      write(cluster, VALUES, VALUE_BYTES);
+      cluster.pass(5);
+      NarrowLink link = new NarrowLink(cluster.site, late.name());
+      link.dropWhenFull();
+
+      late.start();
+
+      link.demand(
+          VALUES * VALUE_BYTES,
+          () -> cluster.site.serving().contains(late) && hasCaughtUp(late, cluster.first(), 4));
+      assertThat(cluster.world.counters()).containsKey("connection stalled by a full queue");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void move_ends_atTheSpeedOfTheLinkOfItsTarget(boolean bySnapshot) {
     try (CountingCluster cluster = cluster(3, 1, bySnapshot)) {
       write(cluster, VALUES, VALUE_BYTES);

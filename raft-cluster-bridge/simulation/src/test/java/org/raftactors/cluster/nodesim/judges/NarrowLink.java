@@ -37,6 +37,11 @@ public final class NarrowLink {
     this.outward = site.network().narrow(Set.of(machine), others);
   }
 
+  /** Lets the queue of the link towards the machine drop packets, as a real one does. */
+  public void dropWhenFull() {
+    inward.dropWhenFull();
+  }
+
   /** Runs until something is done that has to move so many bytes across the link. */
   public void demand(long bytes, BooleanSupplier isDone) {
     long resetsBefore = resets();

@@ -29,6 +29,8 @@ final class Connection {
   /** A socket takes as much as the line sends in this time. */
   private static final long SOCKET_NANOS = 10_000_000;
 
+  private static final long LEAST_BETWEEN_STALLS = 8_000_000_000L;
+
   private record Message(
       long sent, long due, String kind, int bytes, Consumer<Endpoint> delivery) {}
 
@@ -48,6 +50,11 @@ final class Connection {
   private long crossedBytes;
 
   private boolean hasLost;
+
+  /** The start of the next stall on a full {@link Cable}, or 0 if none is planned. */
+  private long nextStallAt;
+
+  private long stalledUntil;
 
   /** The time for which messages are kept in the current outage, or -1 if there is no outage. */
   private long kept = -1;
@@ -112,6 +119,11 @@ final class Connection {
     return unsent.isEmpty() ? 0 : world.now() - unsent.element().sent;
   }
 
+  /** Returns the time for which the connection has waited for a packet that a full queue drops. */
+  long stalledNanos() {
+    return world.now() < stalledUntil ? world.now() - stalledUntil + Cable.STALL_NANOS : 0;
+  }
+
   /** Tells whether the network has dropped a message. */
   boolean hasLost() {
     return hasLost;
@@ -152,9 +164,27 @@ final class Connection {
     if (cable == null || crossedBytes >= unsent.element().bytes) {
       return 0;
     }
+    if (stalls(cable)) {
+      world.count("connection stalled by a full queue");
+      stalledUntil = world.now() + Cable.STALL_NANOS;
+      return Cable.STALL_NANOS;
+    }
     long bytes = Math.min(Cable.TURN_BYTES, unsentBytes - crossedBytes);
     crossedBytes += bytes;
     return cable.carry(bytes, world.now());
+  }
+
+  private boolean stalls(Cable cable) {
+    long now = world.now();
+    if (cable.queueNanos(now) == 0) {
+      nextStallAt = 0;
+    } else if (nextStallAt == 0) {
+      nextStallAt = now + network.random().nextLong(LEAST_BETWEEN_STALLS, 3 * LEAST_BETWEEN_STALLS);
+    } else if (now >= nextStallAt) {
+      nextStallAt = 0;
+      return true;
+    }
+    return false;
   }
 
   private void resume() {
@@ -173,6 +203,8 @@ final class Connection {
     long delay = network.delay(from.machine(), machine, port);
     hasLost |= delay < 0;
     if (delay >= 0) {
+      Cable cable = network.cable(from.machine(), machine, port);
+      delay += cable == null ? 0 : cable.queueNanos(world.now());
       delay += busyUntil - world.now();
       delay += port == Port.REMOTING ? network.transmit(machine, message.bytes) : 0;
       queue.add(

@@ -20,6 +20,8 @@ import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.network.remoting.Congestion;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
 
 /**
@@ -84,7 +86,7 @@ public final class SimulatedLinks implements ReplicaLinks {
       } else if (silentSince < 0) {
         silentSince = world.now();
       }
-      if (open != null && (peer == null || hasNotAnsweredFor(TIMEOUT))) {
+      if (open != null && (peer == null || isOverdue(open))) {
         if (peer != null && endpoint.network().isUncut(endpoint.machine(), peer.machine())) {
           world.count("link given up");
         }
@@ -103,6 +105,16 @@ public final class SimulatedLinks implements ReplicaLinks {
         backOff(TIMEOUT);
       }
       return open != null;
+    }
+
+    /** The pings of links have no model, so only those of remoting show a congestion. */
+    private boolean isOverdue(Connection connection) {
+      long silence =
+          Math.max(connection.stalledNanos(), silentSince < 0 ? 0 : world.now() - silentSince);
+      return silence > TIMEOUT
+          && silence
+              > Congestion.of(ProcessEnvironment.of(endpoint.system()))
+                  .linkTimeout(to.host(), TIMEOUT);
     }
 
     private void backOff(long untilItFails) {
