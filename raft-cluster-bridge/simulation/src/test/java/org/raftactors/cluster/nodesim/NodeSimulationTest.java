@@ -37,15 +37,8 @@ import org.raftactors.cluster.nodesim.state.Recording;
  * Runs real nodes through random schedules. TESTING.md describes the simulation and the system
  * properties that choose its seeds.
  *
- * <p>The build's JVM options suit short tests. For a long search, use JDK 25 with its optimizing
- * compiler, and run one JVM for each core, pinned with {@code taskset}. Such a JVM plays about
- * twelve schedules a minute on a virtual core, after some ten minutes of warm-up. These are its
- * main options, for the property {@code test.jvm.options}:
- *
- * <pre>{@code
- * -Xms4g -Xmx4g -Xmn600m -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders
- * -XX:ReservedCodeCacheSize=400m -XX:TypeProfileLevel=0
- * }</pre>
+ * <p>The build's JVM options suit short tests. For a long search, use {@code .ci/release search},
+ * which runs two JVMs with options for that purpose.
  */
 class NodeSimulationTest {
 
