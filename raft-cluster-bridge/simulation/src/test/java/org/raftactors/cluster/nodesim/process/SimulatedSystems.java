@@ -121,7 +121,8 @@ public final class SimulatedSystems {
     ActorSystemSetup setup =
         ActorSystemSetup.create(
             BootstrapSetup.create(
-                Optional.of(WITHOUT_MANIFESTS), Optional.of(config), Optional.empty()));
+                Optional.of(WITHOUT_MANIFESTS), Optional.of(config), Optional.empty()),
+            SharedMappers.setupFor(config));
     for (Setup each : process.setups()) {
       setup = setup.withSetup(each);
     }
