@@ -43,7 +43,8 @@ public record Invoices(Duration deadline, Duration retryAfter) {
         .on(
             "settle",
             Settle.class,
-            (call, it) -> new Charged(it.customer(), it.invoice(), provider.settle(it)));
+            (call, it) -> new Charged(it.customer(), it.invoice(), provider.settle(it)))
+        .limit(64, Duration.ofSeconds(10));
   }
 
   void issue(Rows rows, Issue it, Instant now) {
