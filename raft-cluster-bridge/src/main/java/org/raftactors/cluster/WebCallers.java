@@ -101,7 +101,7 @@ public final class WebCallers<C, Q, R> {
     }
     return admit(
         request,
-        () -> request.useId(client, client.keys().ofCommand(command), command),
+        () -> request.useId(client, client.keys().ofCommand(command)),
         client.hosted().deadline(),
         (key, within) ->
             client

@@ -3,10 +3,10 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,7 +27,7 @@ public class WebRequest {
   private final Function<String, @Nullable String> headers;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private final CompletableFuture<Void> waitsEnded = new CompletableFuture<>();
-  private final Map<List<Object>, Object> commandsWithId = new HashMap<>();
+  private final Set<List<Object>> keysWithId = new HashSet<>();
   private volatile @Nullable String content;
   private @Nullable Long firstUse;
 
@@ -114,9 +114,8 @@ public class WebRequest {
   }
 
   /** Returns the key. Its partition would take another command with this id for a retry. */
-  synchronized String useId(RaftClient<?, ?, ?> client, String key, Object command) {
-    Object first = commandsWithId.putIfAbsent(List.of(client, key), command);
-    if (first != null && first != command) { // An equal command can be a second line of an order.
+  synchronized String useId(RaftClient<?, ?, ?> client, String key) {
+    if (!keysWithId.add(List.of(client, key))) { // The same command can stand for a second piece.
       throw new IllegalStateException(
           "a request has one id, so it can write only one command for each key. Join the commands");
     }

@@ -59,6 +59,17 @@ class WebCallersTest {
   }
 
   @Test
+  void secondWriteForAKey_fails_withTheSameCommandObject() {
+    WebRequest twoPieces = post("", "", ID, "1");
+    String piece = "a set sold";
+    assertThat(answer(write(twoPieces, piece)).status()).isEqualTo(200);
+
+    Throwable failure = answer(write(twoPieces, piece).handle((any, e) -> e));
+
+    assertThat(failure).hasMessageContaining("only one command for each key");
+  }
+
+  @Test
   void refusedWrite_isNeverApplied_afterAnOutage() {
     cluster.nodes.node(2).kill();
     cluster.nodes.node(3).kill();
