@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
@@ -56,6 +58,20 @@ final class ExactValues extends DelegatingDeserializer {
                     type == String.class || TIMES.contains(type) || FRACTIONS.contains(type);
                 return checks ? new ExactValues(reader) : reader;
               }
+
+              @Override
+              public KeyDeserializer modifyKeyDeserializer(
+                  DeserializationConfig config, JavaType type, KeyDeserializer reader) {
+                return !FRACTIONS.contains(type.getRawClass())
+                    ? reader
+                    : new KeyDeserializer() {
+                      @Override
+                      public Object deserializeKey(String key, DeserializationContext context)
+                          throws IOException {
+                        return checked(reader.deserializeKey(key, context), true, context);
+                      }
+                    };
+              }
             });
   }
 
@@ -68,7 +84,11 @@ final class ExactValues extends DelegatingDeserializer {
   public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
     boolean isText =
         parser.hasToken(JsonToken.VALUE_STRING) && !NUMBER.matcher(parser.getText()).matches();
-    Object value = super.deserialize(parser, context);
+    return checked(super.deserialize(parser, context), isText, context);
+  }
+
+  private static Object checked(Object value, boolean isText, DeserializationContext context)
+      throws IOException {
     String rule;
     if (value instanceof BigDecimal amount && Math.abs((long) amount.scale()) > 300) {
       rule = "the exponent must be between -300 and 300."; // A sum could otherwise take hours.
@@ -82,6 +102,9 @@ final class ExactValues extends DelegatingDeserializer {
       return value;
     }
     throw ValueInstantiationException.from(
-        parser, rule, context.constructType(value.getClass()), new IllegalArgumentException(rule));
+        context.getParser(),
+        rule,
+        context.constructType(value.getClass()),
+        new IllegalArgumentException(rule));
   }
 }

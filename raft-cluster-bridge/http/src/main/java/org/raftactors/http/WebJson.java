@@ -44,6 +44,8 @@ final class WebJson {
           .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
           .withConfigOverride(
               Optional.class, it -> it.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.SET)))
+          .defaultLeniency(false) // A date would otherwise drop the time and zone of an instant.
+          .withCoercionConfigDefaults(it -> it.setAcceptBlankAsEmpty(false)) // " " would be 0.
           .withCoercionConfig(
               LogicalType.Textual,
               it -> NOT_TEXT.forEach(shape -> it.setCoercion(shape, CoercionAction.Fail)))

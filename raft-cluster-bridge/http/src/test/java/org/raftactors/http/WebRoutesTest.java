@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ class WebRoutesTest {
 
   record Price(BigDecimal euros) {}
 
+  record Notes(LocalDate day, Map<BigDecimal, Integer> counts) {}
+
   record Reading(OffsetDateTime at, double value, List<String> tags) {}
 
   private final WebRoutes routes =
@@ -45,6 +48,7 @@ class WebRoutesTest {
           .on("GET /a.b", call -> ok(call.header("X-Name").orElse("") + call.path("misspelt")))
           .on("POST /readings", call -> ok(call.json(Reading.class)))
           .on("POST /prices", call -> ok(call.json(Price.class)))
+          .on("POST /notes", call -> ok(call.json(Notes.class)))
           .on("POST /amounts", call -> ok(call.json(Amount.class)))
           .on("POST /orders", call -> ok(call.json(Order.class)));
 
@@ -98,6 +102,7 @@ class WebRoutesTest {
           amounts | {"cents": null} | 400 The field 'cents' is missing or null.
           amounts | {"cents": "5"} | 400 The field 'cents' must have the type long.
           amounts | {"cents": ""} | 400 The field 'cents'
+          amounts | {"cents": " "} | 400 The field 'cents' must have the type long.
           amounts | {"cents": 5.5} | 400 The field 'cents' must have the type long.
           amounts | {"cents": 99999999999999999999} | 400 The field 'cents'
           amounts | {"cents": 5, "cents": 6} | 400 The body is not valid JSON: Duplicate field 'cents'
@@ -113,6 +118,10 @@ class WebRoutesTest {
           prices | {"euros": 1e3} | 200 Price[euros=1E+3]
           prices | {"euros": 1e99999999} | 400 The field 'euros' is not valid: the exponent
           prices | {"euros": 1e-99999999} | 400 The field 'euros' is not valid: the exponent
+          notes | {"day": "2030-01-02", "counts": {"0.50": 3}} | 200 Notes[day=2030-01-02, counts={0.50=3}]
+          notes | {"day": "2030-01-02", "counts": {"1e-99999999": 3}} | 400 The field 'counts' is not valid: the exponent
+          notes | {"day": "2030-01-01T23:00:00Z", "counts": {}} | 400 The field 'day' must have the type LocalDate.
+          readings | {"at": "2030-01-05T00:30+02:00", "value": 1, "tags": [" ", ""]} | 200
           readings | {"at": "2030-01-05T00:30+02:00", "value": 1, "tags": []} | 200 Reading[at=2030-01-05T00:30+02:00
           readings | {"value": 1e999} | 400 The field 'value' is not valid: the number
           readings | {"value": "NaN"} | 400 The field 'value'
