@@ -38,7 +38,11 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
 
   @Override
   public boolean supportsReturnType(MethodParameter type) {
-    Class<?> returned = type.getParameterType();
+    return isOutcome(type.getParameterType())
+        || ResponseEntity.class.isAssignableFrom(type.getParameterType());
+  }
+
+  private static boolean isOutcome(Class<?> returned) {
     return returned == WebReply.class
         || ProposalResult.class.isAssignableFrom(returned)
         || ReadResult.class.isAssignableFrom(returned);
@@ -47,16 +51,20 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
   /** Only this answer puts a handler before Spring's own, which would send any value with 200. */
   @Override
   public boolean isAsyncReturnValue(@Nullable Object value, MethodParameter type) {
-    return value != null && supportsReturnType(type);
+    Object outcome = value instanceof ResponseEntity<?> wrapper ? wrapper.getBody() : value;
+    return outcome != null && isOutcome(outcome.getClass());
   }
 
   @Override
   public void handleReturnValue(
-      @Nullable Object value,
+      @Nullable Object returned,
       MethodParameter type,
       ModelAndViewContainer container,
       NativeWebRequest request)
       throws Exception {
+    ResponseEntity<?> wrapper =
+        returned instanceof ResponseEntity<?> own ? own : ResponseEntity.ok(returned);
+    Object value = wrapper.getBody();
     WebReply reply;
     if (value instanceof ProposalResult<?> write) {
       reply = WebReply.ofWrite(write, RaftHttp::ok);
@@ -65,12 +73,17 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     } else {
       reply = (WebReply) Objects.requireNonNull(value, "the controller has returned no reply");
     }
-    var entity = ResponseEntity.status(reply.status());
+    var entity =
+        ResponseEntity.status(
+            reply.status() == 200 ? wrapper.getStatusCode().value() : reply.status());
     reply.headers().forEach(entity::header);
     // With a type, Spring does not negotiate, and so never answers an applied write with 406.
     if (reply.headers().keySet().stream().noneMatch("Content-Type"::equalsIgnoreCase)) {
       String other = reply.body() instanceof byte[] ? "octet-stream" : "json";
       entity.header("Content-Type", reply.body() instanceof String ? TEXT : "application/" + other);
+    }
+    if (reply.status() < 300) { // The controller has chosen its status and headers for a success.
+      entity.headers(wrapper.getHeaders());
     }
     entities.get().handleReturnValue(entity.body(reply.body()), type, container, request);
   }

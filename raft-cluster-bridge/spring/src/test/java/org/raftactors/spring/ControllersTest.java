@@ -157,6 +157,20 @@ class ControllersTest {
   }
 
   @Test
+  void failedWrite_getsItsStatus_insideAResponseEntity() {
+    var failed = Tally.send(context, "/wrapped", add("throws", 0), ID, "1").join();
+    assertThat(failed.statusCode()).isEqualTo(503);
+    assertThat(failed.headers().firstValue("Location")).isEmpty();
+    assertThat(answer("/wrapped/bare", add("throws", 0))).startsWith("503 ");
+    assertThat(answer("/wrapped", add("wrapped", 1))).startsWith("400 ").contains(ID);
+
+    var done = Tally.send(context, "/wrapped", add("wrapped", 1), ID, "1").join();
+    assertThat(done.statusCode() + " " + done.body()).isEqualTo("201 {\"sum\":1}");
+    assertThat(done.headers().firstValue("Location")).contains("/x");
+    assertThat(answer("/wrapped/bare", add("wrapped", 1))).isEqualTo("200 {\"sum\":2}");
+  }
+
+  @Test
   void laterStage_answersTheSameRequest() {
     assertThat(answer("/twice", add("twice", 1), ID, "1")).isEqualTo("200 {\"sum\":2}");
     assertThatThrownBy(() -> context.getBean(Tally.Routes.class).read("a"))

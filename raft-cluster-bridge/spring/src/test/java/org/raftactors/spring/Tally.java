@@ -32,6 +32,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -169,6 +170,16 @@ class Tally {
     @PostMapping("/joined")
     Object joined(@RequestBody Add add) {
       return client.propose(add).toCompletableFuture().join();
+    }
+
+    @PostMapping("/wrapped")
+    CompletionStage<ResponseEntity<WebReply>> wrapped(@RequestBody Add add) {
+      return raft.write(add).thenApply(ResponseEntity.created(URI.create("/x"))::body);
+    }
+
+    @PostMapping("/wrapped/bare")
+    Object wrappedOutcome(@RequestBody Add add) {
+      return ResponseEntity.ok(client.propose(add).toCompletableFuture().join());
     }
 
     @GetMapping("/bare/{name}")
