@@ -19,10 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -34,7 +37,14 @@ final class JsonFields {
 
   private static final ObjectMapper TREES = new ObjectMapper();
   private static final Set<Class<?>> WHOLE =
-      Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
+      Set.of(
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          BigInteger.class,
+          OptionalInt.class,
+          OptionalLong.class);
 
   private JsonFields() {}
 
@@ -42,7 +52,7 @@ final class JsonFields {
   static void requireAll(Object body, byte[] json) {
     if (body instanceof Record
         || body instanceof Collection
-        || body instanceof Object[]
+        || (ObjectUtils.isArray(body) && !(body instanceof byte[]))
         || body instanceof Map) {
       try {
         check("", body, TREES.readTree(json));
@@ -71,8 +81,8 @@ final class JsonFields {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);
       }
-    } else if (value instanceof Object[] elements) {
-      check(path, Arrays.asList(elements), json);
+    } else if (value.getClass().isArray() && json.isArray()) {
+      check(path, Arrays.asList(ObjectUtils.toObjectArray(value)), json);
     } else if (value instanceof Collection<?> elements && json.isArray()) {
       int index = 0;
       for (Object element : elements) {
@@ -110,7 +120,8 @@ final class JsonFields {
     boolean isZero =
         Boolean.FALSE.equals(value)
             || (value instanceof Number number && number.doubleValue() == 0);
-    boolean isAbsent = given.isMissingNode() || given.isNull();
+    // Jackson 2 reads the texts "" and "null" as zero, too.
+    boolean isAbsent = given.asText().isBlank() || given.asText().strip().equals("null");
     if (value != null && !(isAbsent && isZero && component.getType().isPrimitive())) {
       check(prefix + name, value, given);
     } else if (!accessor.isAnnotationPresent(JsonIgnore.class) && !isNullable(accessor)) {

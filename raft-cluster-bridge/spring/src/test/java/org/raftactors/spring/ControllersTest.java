@@ -106,6 +106,8 @@ class ControllersTest {
           /add    | {"name":"\\ud83d","by":1}                  | field 'name' has half
           /add    | {"name":"a"}                              | field 'by'
           /add    | {"name":"a","by":null}                    | field 'by'
+          /add    | {"name":"a","by":""}                      | field 'by'
+          /add    | {"name":"a","by":"null"}                  | field 'by'
           /add    | {"name":"a","by":"many"}                  | field 'by'
           /add    | {"name":"a","by":99999999999}             | field 'by'
           /add    | {"name":"a","by":19.99}                   | field 'by' must be a whole number
@@ -123,6 +125,8 @@ class ControllersTest {
           /parcels | [{"pieces":1}]                           | field '[0].cents'
           /parcels | [{"cents":19.99,"pieces":1}]             | field '[0].cents' must be a whole
           /parcels | [{"cents":1,"pieces":1.5}]               | field '[0].pieces' must be a whole
+          /shares | {"cents":[1,19.99]}                       | field 'cents[1]' must be a whole
+          /shares | {"cents":[],"fee":19.99}                  | field 'fee' must be a whole
           """)
   void badJson_gets400WithTheField(String path, String json, String text) {
     assertThat(answer(path, json, ID, "bad")).startsWith("400 ").contains(text);
@@ -132,6 +136,8 @@ class ControllersTest {
   void zeroAndOptionalFields_areAccepted() {
     assertThat(answer("/orders", "{\"lines\":[{\"sku\":\"a\",\"count\":0}]}"))
         .isEqualTo("200 lines 1");
+    assertThat(answer("/shares", "{\"cents\":[0,1]}")).isEqualTo("200 shares 2");
+    assertThat(answer("/bytes", "[1.5]")).isEqualTo("200 bytes 5");
   }
 
   @Test

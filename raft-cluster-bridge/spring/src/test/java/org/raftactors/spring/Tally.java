@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -62,6 +63,9 @@ class Tally {
   record Order(List<Line> lines, @Nullable String note, Optional<BigDecimal> tip) {}
 
   record Parcel(BigInteger cents, short pieces) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // Applications have such records.
+  record Shares(long[] cents, OptionalLong fee) {}
 
   static final Codecs<Add, String, Sum> CODECS =
       Codecs.of(Add.class, String.class, Sum.class).withKeys(Add::name, name -> name);
@@ -134,6 +138,16 @@ class Tally {
     @PostMapping("/parcels")
     String parcel(@RequestBody Parcel[] parcels) {
       return "parcels " + parcels.length;
+    }
+
+    @PostMapping("/shares")
+    String shares(@RequestBody Shares shares) {
+      return "shares " + shares.cents().length;
+    }
+
+    @PostMapping("/bytes")
+    String bytes(@RequestBody byte[] raw) {
+      return "bytes " + raw.length;
     }
 
     @GetMapping("/sums/{name}")
