@@ -27,8 +27,17 @@ final class StartFailure extends RuntimeException implements ExitCodeGenerator {
   }
 
   StartFailure(Throwable cause, boolean mayPass) {
-    super("The node cannot start: " + cause.getMessage(), cause);
+    super("The node cannot start: " + reasons(cause), cause);
     this.mayPass = mayPass;
+  }
+
+  /** Pekko wraps some errors of the library, such as those of TLS, and omits their messages. */
+  private static String reasons(Throwable failure) {
+    String own = String.valueOf(failure.getMessage());
+    Throwable cause = failure.getCause();
+    return cause == null || own.contains(String.valueOf(cause.getMessage()))
+        ? own
+        : own + ": " + reasons(cause);
   }
 
   /** Runs a step of the start. Pekko also throws checked exceptions that it does not declare. */

@@ -121,7 +121,7 @@ class LifeCycleTest {
     return application(properties(own), more).run();
   }
 
-  private void assertRefused(PropertySource<?> own, int code, String text) {
+  private Throwable assertRefused(PropertySource<?> own, int code, String text) {
     var application = application(own);
     var reported = new CompletableFuture<Integer>();
     application.addInitializers(
@@ -140,6 +140,7 @@ class LifeCycleTest {
     assertThat(reported).isCompletedWithValue(code);
     assertThat(Thread.getAllStackTraces().keySet())
         .noneMatch(it -> it.getName().equals("raft-node-exit"));
+    return failure.join();
   }
 
   static Stream<Arguments> wrongSettings() throws IOException {
@@ -157,6 +158,15 @@ class LifeCycleTest {
   @MethodSource("wrongSettings")
   void start_throwsTheLibrarysErrorWithCode78(PropertySource<?> own, String text) {
     assertRefused(own, 78, text);
+  }
+
+  /** Spring prints only that message, and Pekko wraps the library's error in one of its own. */
+  @Test
+  void startFailure_namesTheSetting_ifACertificateIsMissing() throws IOException {
+    var tls = yaml("raft-actors.security.tls: {certificate: absent.crt, key: a.key, ca: a.crt}");
+    var failure = assertRefused(tls, 78, "no such file");
+    assertThat(new StartFailure.Analyzer().analyze(failure).getDescription())
+        .contains("raft-actors.security.tls.certificate", "no such file");
   }
 
   @Test
