@@ -88,7 +88,9 @@ final class Levels implements AutoCloseable {
     }
     for (Measure measure : List.of(Measure.HEAP, Measure.THREADS, Measure.FILES)) {
       String name = cluster.nodes().get(ELDER) + "." + measure.label();
-      measure.judge(name, samples.of(source, measure), true, findings);
+      boolean isSharded = measure == Measure.HEAP && options.runsJournal();
+      (isSharded ? Measure.SHARDED_HEAP : measure)
+          .judge(name, samples.of(source, measure), true, findings);
       Measure.report(name, samples.of(source, measure), levels);
     }
     DiskPlan.judge(cluster, samples, findings, levels);

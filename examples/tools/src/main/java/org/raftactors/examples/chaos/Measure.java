@@ -17,6 +17,10 @@ import java.util.stream.IntStream;
  */
 enum Measure {
   HEAP(5, 1 << 20),
+
+  /** Shards and projections come and go with the faults of other members, and take some MiB. */
+  SHARDED_HEAP(5, 4 << 20),
+
   RESIDENT(5, 0),
   THREADS(0, 8),
   FILES(0, 12),

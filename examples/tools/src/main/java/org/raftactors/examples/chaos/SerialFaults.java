@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
 import org.raftactors.examples.process.Reply;
@@ -114,10 +115,22 @@ final class SerialFaults {
 
   private Fault draw(Fault.Kind kind) {
     Fault fault = FaultSchedule.drawOne(random, done.size() + 1, kind, options.nodes());
-    boolean killsElder =
-        kind == Fault.Kind.KILL
-            && fault.nodes().stream().anyMatch(place -> Levels.spares(options, place));
-    return killsElder ? draw(kind) : fault;
+    return mayEndTheElder(fault) ? draw(kind) : fault;
+  }
+
+  /** The journal's resolver downs a member that stands still, or that is at one end of all cuts. */
+  private boolean mayEndTheElder(Fault fault) {
+    IntPredicate isElder = place -> Levels.spares(options, place);
+    boolean strikesIt = fault.nodes().stream().anyMatch(isElder::test);
+    return switch (fault.kind()) {
+      case KILL -> strikesIt;
+      case PAUSE -> options.runsJournal() && strikesIt;
+      case CUT ->
+          options.runsJournal()
+              && fault.links().stream()
+                  .allMatch(it -> isElder.test(it.from()) || isElder.test(it.to()));
+      default -> false;
+    };
   }
 
   private Fault fault(Fault.Kind kind, List<Integer> places) {

@@ -174,6 +174,7 @@ final class WalletChaos {
             case HEAP, RESIDENT, THREADS, FILES, DISK, BOOKKEEPING -> judged;
             case OBJECTS, BUCKET -> List.of(ARCHIVE);
             case STATE -> List.of(); // The bases in the bucket show it.
+            case SHARDED_HEAP -> List.of();
             case START -> List.of(NODES);
           };
       for (String source : sources) {
