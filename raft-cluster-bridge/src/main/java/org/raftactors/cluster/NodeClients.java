@@ -33,7 +33,8 @@ record NodeClients(
         host,
         routes -> engine(routes).internal(),
         name -> Objects.requireNonNull(lifecycle.applications()).get(name).codecs().command(),
-        RequestId::hash);
+        RequestId::hash,
+        lifecycle::changes);
   }
 
   private NodeHost hostOf(RaftApplication<?, ?, ?> main) {

@@ -14,6 +14,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -96,6 +97,40 @@ class BorrowedMapTest {
   @Test
   void readiness_coversTheBorrowedPartitions() {
     assertThat(namedLeadersSeenBy(1)).hasSize(2);
+  }
+
+  @Test
+  void stalledPair_isListedAndRepaired_inABorrowedPartition() {
+    stallAPair();
+    Machine first = cluster.node(1);
+
+    List<StalledPair> pairs = cluster.ask(first, at -> at.cluster().auditPairs());
+
+    assertThat(pairs).extracting(StalledPair::from).containsExactly(PAYERS.get(0));
+    boolean isDropped = cluster.ask(first, at -> at.cluster().dropMessage(pairs.get(0)));
+    assertThat(isDropped).isTrue();
+  }
+
+  @Test
+  void stalledPair_isListed_whileTheNodeHasYetToBorrowTheMap() {
+    stallAPair();
+    Machine first = cluster.node(1);
+    first.kill();
+    first.start();
+    cluster.pass(2);
+    assertThat(first.process().state().routingMap().lastPartition()).isEqualTo(3);
+
+    List<StalledPair> pairs = cluster.ask(first, at -> at.cluster().stalledPairs());
+
+    assertThat(pairs).extracting(StalledPair::from).containsExactly(PAYERS.get(0));
+  }
+
+  private void stallAPair() {
+    String from = PAYERS.get(0);
+    String order = new Order(from, Order.Kind.PAY, Order.REFUSED, 1, PAYERS.get(1)).toString();
+    NodeProcess at = cluster.node(2).process();
+    cluster.ask(cluster.node(2), node -> at.client(from).propose(from, order)).resultOrThrow();
+    cluster.pass(5);
   }
 
   /** The node runs no leader work for these partitions, such as the delivery of an outbox. */

@@ -277,6 +277,27 @@ class CallControlTest {
     assertThat(keys.stream().map(cluster::heard)).containsOnly("paid");
   }
 
+  @Test
+  void restartedNode_listsTheCallsOfAPartitionThatWasCreatedWithoutIt() {
+    cluster = new CallingCluster(3);
+    Machine late = cluster.nodes.node(3);
+    late.kill();
+    cluster.nodes.pass(8);
+    String id = chargeIn(createAlone("new"), "a");
+    late.start();
+    cluster.nodes.world.runUntil(
+        () -> late.process().hasNode() && late.process().state().map().version() > 0,
+        Duration.ofMinutes(1));
+    late.device().hang(); // Its replica of the system partition cannot catch up.
+    assertThat(late.process().state().routingMap().partitions().named("new")).isEmpty();
+
+    Page page =
+        cluster.nodes.ask(
+            late, at -> at.cluster().calls().list(Optional.empty(), Optional.empty(), "", 10));
+
+    assertThat(page.calls()).map(each -> each.call().id()).containsExactly(id);
+  }
+
   /** Deletes the node's log of the system partition, which is replaced only after minutes. */
   private void restartWithoutTheMap(Machine node) {
     Site site = cluster.nodes.site;

@@ -27,7 +27,6 @@ import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.internal.runtime.post.NodePost;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -76,14 +75,10 @@ public record CallControl(
   }
 
   /** A starting node has no map or an old one, by which the cluster would seem to have no calls. */
-  private CompletionStage<ClusterMap> mapped() {
-    ClusterMap map = state.routingMap();
-    if (map.version() > 0 && map.allows(Feature.CALLS)) {
-      return completedStage(map);
-    }
+  private CompletionStage<?> mapped() {
     return changes
         .get()
-        .map(started -> started.latest(TO_CONFIRM))
+        .<CompletionStage<?>>map(MapChanges::awaitRoutingMap)
         .orElseGet(() -> failedStage(new IllegalStateException(ChangeOutcomes.NOT_STARTED)));
   }
 

@@ -21,6 +21,7 @@ import org.raftactors.Codec;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.StalledPairPage;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet.Kind;
@@ -50,6 +51,7 @@ public final class Audit {
   private final NodeState state;
   private final Supplier<Map<Pairs, List<MappedPartition>>> audited;
   private final Function<Optional<String>, Codec<?>> commands;
+  private final Supplier<Optional<MapChanges>> changes;
 
   // The monitor guards these fields.
   private final Map<Pairs, List<Letter>> misfits = new LinkedHashMap<>();
@@ -60,11 +62,13 @@ public final class Audit {
       ActorSystem<?> system,
       NodeState state,
       Supplier<Map<Pairs, List<MappedPartition>>> audited,
-      Function<Optional<String>, Codec<?>> commands) {
+      Function<Optional<String>, Codec<?>> commands,
+      Supplier<Optional<MapChanges>> changes) {
     this.system = system;
     this.state = state;
     this.audited = audited;
     this.commands = commands;
+    this.changes = changes;
   }
 
   synchronized void runIfUneven() {
@@ -134,6 +138,20 @@ public final class Audit {
 
   /** Reads all pairs of all applications. */
   public CompletionStage<?> run() {
+    return mapped().thenCompose(done -> readAll());
+  }
+
+  /** An old map would hide the pairs of the partitions that it lacks. */
+  private CompletionStage<?> mapped() {
+    var started = changes.get().filter(any -> state.started().isDone());
+    return started.isPresent() ? started.get().awaitRoutingMap() : notStarted();
+  }
+
+  private static CompletionStage<?> notStarted() {
+    return CompletableFuture.failedStage(new IllegalStateException("the node has not started"));
+  }
+
+  private CompletionStage<?> readAll() {
     List<List<Object>> shape = shape();
     boolean hadMessages = state.map().allows(Feature.KEY_MESSAGES);
     return forEach(
@@ -167,7 +185,7 @@ public final class Audit {
       BiFunction<Pairs, List<MappedPartition>, CompletionStage<?>> step) {
     return state.started().isDone()
         ? inTurn(audited.get().entrySet(), each -> step.apply(each.getKey(), each.getValue()))
-        : CompletableFuture.failedStage(new IllegalStateException("the node has not started"));
+        : notStarted();
   }
 
   /** Lists the pairs at which relays have stalled, and the misfits that audits have found. */
@@ -177,7 +195,8 @@ public final class Audit {
   }
 
   public CompletionStage<List<StalledPair>> heldPairs() {
-    return fill(new StallPage("", StalledPairPage.MAX_PAIRS, held -> held))
+    return mapped()
+        .thenCompose(done -> fill(new StallPage("", StalledPairPage.MAX_PAIRS, held -> held)))
         .thenApply(StalledPairPage::held);
   }
 
@@ -187,7 +206,12 @@ public final class Audit {
   }
 
   private CompletionStage<StalledPairPage> afterAudit(StallPage page) {
-    return Posts.get(system).unaudited().get() ? run().thenCompose(done -> fill(page)) : fill(page);
+    return mapped()
+        .thenCompose(
+            done ->
+                Posts.get(system).unaudited().get()
+                    ? readAll().thenCompose(audited -> fill(page))
+                    : fill(page));
   }
 
   /** Reads the numbers of some pairs in rows. */

@@ -40,7 +40,9 @@ record Histories(ActorSystem<?> system, NodeState state, Function<String, Id> ha
     MappedPartition owner = carrier.ownerOf(key);
     String[] token = page.split("\\.", -1);
     MappedPartition partition =
-        page.isEmpty() ? owner : state.map().partition(new PartitionId(Long.parseLong(token[0])));
+        page.isEmpty()
+            ? owner
+            : state.routingMap().partition(new PartitionId(Long.parseLong(token[0])));
     if (owner == null
         || partition == null
         || !partition.application().equals(owner.application())) {

@@ -34,6 +34,7 @@ import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.runtime.state.LevelGate;
+import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.post.Letter;
@@ -83,7 +84,8 @@ public final class NodePost {
       ClientHost host,
       Function<Routes, ClientEngine> engines,
       Function<Optional<String>, Codec<?>> commands,
-      Function<String, Id> hash) {
+      Function<String, Id> hash,
+      Supplier<Optional<MapChanges>> changes) {
     this.histories = new Histories(system, state, hash);
     this.state = state;
     this.host = host;
@@ -95,7 +97,7 @@ public final class NodePost {
         Math.min(
             Letter.MAX_WEIGHT,
             system.settings().config().getBytes("raft-actors.partition.max-entry-bytes"));
-    this.audit = new Audit(system, state, this::audited, commands);
+    this.audit = new Audit(system, state, this::audited, commands, changes);
     Posts.get(system).carryBy(this::carrierOf);
     var unused = state.started().thenRun(audit::runIfUneven);
     state.listen(
@@ -176,7 +178,7 @@ public final class NodePost {
   /** Lists the partitions that can have messages, by the way to their pairs. */
   private Map<Pairs, List<MappedPartition>> audited() {
     Map<Pairs, List<MappedPartition>> all = new LinkedHashMap<>();
-    for (MappedPartition each : state.map().partitions().all()) {
+    for (MappedPartition each : state.routingMap().partitions().all()) {
       for (Pairs pairs : each.isRetired() ? List.<Pairs>of() : pairsOf(each)) {
         all.computeIfAbsent(pairs, any -> new ArrayList<>()).add(each);
       }
@@ -191,7 +193,7 @@ public final class NodePost {
   /** See {@link Packet.Kind#ROWS}. A look must not raise the format level, which never falls. */
   public CompletionStage<ReadResult.Answered<List<Letter>>> rows(
       String key, Optional<PartitionId> in, String page) {
-    var partitions = state.map().partitions();
+    var partitions = state.routingMap().partitions();
     MappedPartition home = in.isPresent() ? partitions.get(in.get()) : partitions.at(0);
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(in.orElseThrow()));
@@ -210,7 +212,7 @@ public final class NodePost {
   /** See {@link Histories#read}. It needs no format level. */
   public CompletionStage<KeyHistory> history(
       String key, Optional<PartitionId> in, String id, String page) {
-    var partitions = state.map().partitions();
+    var partitions = state.routingMap().partitions();
     MappedPartition home = in.isPresent() ? partitions.get(in.get()) : partitions.at(0);
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(in.orElseThrow()));
@@ -225,7 +227,7 @@ public final class NodePost {
 
   /** Resumes the suspension that a key has now. Gives false if the key has no such record. */
   public CompletionStage<Boolean> resume(PartitionId partition, String key, Duration grant) {
-    MappedPartition home = state.map().partitions().get(partition);
+    MappedPartition home = state.routingMap().partitions().get(partition);
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(partition));
     } else if (grant.isNegative() || grant.compareTo(Suspension.REMEMBERED) > 0) {
@@ -274,7 +276,7 @@ public final class NodePost {
       StalledPair pair,
       BiFunction<Pairs, StalledPair, CompletionStage<Boolean>> step,
       String deed) {
-    MappedPartition home = state.map().partitions().get(pair.partition());
+    MappedPartition home = state.routingMap().partitions().get(pair.partition());
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(pair.partition()));
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
@@ -37,6 +38,9 @@ public final class MapChanges {
 
   /** Time for leaders with full disks to hand over, after which no further leader is awaited. */
   private static final Duration HAND_OVERS = Duration.ofSeconds(10);
+
+  /** Enough for a node to fetch the map from another node, which {@link MapLag} delays. */
+  private static final Duration TO_BORROW = Duration.ofSeconds(15);
 
   private final ProcessEnvironment process;
   private final NodeState state;
@@ -82,6 +86,23 @@ public final class MapChanges {
   /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
   public CompletionStage<ClusterMap> latest(Duration within) {
     return change(map -> Optional.empty(), within).thenApply(confirmed -> state.map());
+  }
+
+  /**
+   * Waits until the {@linkplain NodeState#routingMap map for requests} lacks no partition, or
+   * fails. While the system partition does not answer, any map that it has decided must do.
+   */
+  public CompletionStage<?> awaitRoutingMap() {
+    long end = process.nanoTime() + TO_BORROW.toNanos();
+    return compare(state.routingMap(), LAST_ATTEMPT)
+        .thenApply(it -> it.orElse(null) instanceof SystemAnswer.Stale old ? old.version() : 0L)
+        .thenCompose(version -> known(state::routingMap, Math.max(1, version), end))
+        .thenAccept(
+            isKnown -> {
+              if (!isKnown) {
+                throw new IllegalStateException("this node lacks the present cluster map");
+              }
+            });
   }
 
   /** Asks once whether a map is the present one, as a {@link SystemQuery} does. */
@@ -233,10 +254,10 @@ public final class MapChanges {
 
     private CompletionStage<SystemAnswer> decided(SystemAnswer answer) {
       if (answer instanceof SystemAnswer.Done done) {
-        return known(done.version(), end).thenApply(known -> answer);
+        return known(state::map, done.version(), end).thenApply(known -> answer);
       } else if (answer instanceof SystemAnswer.Stale stale) {
         neededVersion = stale.version();
-        return known(stale.version(), end).thenCompose(known -> attempt());
+        return known(state::map, stale.version(), end).thenCompose(known -> attempt());
       }
       return CompletableFuture.completedStage(answer);
     }
@@ -246,13 +267,13 @@ public final class MapChanges {
     }
   }
 
-  /** Completes when this node goes by a map of that version, or the time is over. */
-  private CompletionStage<Long> known(long version, long end) {
-    long known = state.map().version();
-    return known >= version || process.nanoTime() - end >= 0
-        ? CompletableFuture.completedStage(known)
+  /** Gives true when a map of this node has that version, or false when the time is over. */
+  private CompletionStage<Boolean> known(Supplier<ClusterMap> map, long version, long end) {
+    boolean isKnown = map.get().version() >= version;
+    return isKnown || process.nanoTime() - end >= 0
+        ? CompletableFuture.completedStage(isKnown)
         : CompletableFuture.completedFuture(version)
-            .thenComposeAsync(wanted -> known(wanted, end), later);
+            .thenComposeAsync(wanted -> known(map, wanted, end), later);
   }
 
   private static TimeoutException inDoubt() {
