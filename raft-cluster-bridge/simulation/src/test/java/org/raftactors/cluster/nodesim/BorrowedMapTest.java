@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StalledPair;
@@ -131,6 +132,13 @@ class BorrowedMapTest {
     NodeProcess at = cluster.node(2).process();
     cluster.ask(cluster.node(2), node -> at.client(from).propose(from, order)).resultOrThrow();
     cluster.pass(5);
+  }
+
+  @Test
+  void change_isRefusedForTheOldMap_andNotForLackOfALeader() {
+    ClusterChange outcome = cluster.ask(cluster.node(1), at -> at.cluster().data().put("a", "b"));
+
+    assertThat(outcome).isInstanceOf(ClusterChange.Refused.class).asString().contains("map lags");
   }
 
   /** The node runs no leader work for these partitions, such as the delivery of an outbox. */

@@ -217,7 +217,7 @@ public final class MapChanges {
     }
 
     private Obstacle obstacle() {
-      if (state.map().version() < neededVersion) {
+      if (state.map().version() < Math.max(neededVersion, state.routingMap().version())) {
         return Obstacle.OLD_MAP;
       }
       return lacksRoom ? Obstacle.NO_ROOM : Obstacle.NO_LEADER;
