@@ -83,8 +83,8 @@ final class RecoverCommand {
       say(
           line,
           output,
-          "recovered: start the node as before, then let new nodes join; archive and standby need"
-              + " new directories");
+          "recovered: start the node as before, then let new nodes join; periodic backups and a"
+              + " standby need new directories");
       say(line, output, Commands.CALLS_ARE_HELD);
     }
     return confirmed;
