@@ -50,7 +50,7 @@ public record KeyEvent(
     UNDONE,
     /** The request was a retry, and has got the first result. */
     REPEATED,
-    /** A handler's answer was stored. */
+    /** A handler's answer or an operator's cancellation was stored. The log holds both alike. */
     ANSWERED,
     /** An operator has dropped a message. That counts only if it was not yet applied. */
     DROPPED

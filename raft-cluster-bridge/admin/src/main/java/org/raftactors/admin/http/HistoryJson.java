@@ -114,8 +114,9 @@ final class HistoryJson {
           case REPEATED -> "a retry, which got the first result";
           case ANSWERED ->
               event.items().isEmpty()
-                  ? "answered by its handler with null, so no command follows"
-                  : "answered by its handler, without effect if the call had already ended";
+                  ? "cancelled silently, or answered by its handler with null, so no command"
+                      + " follows"
+                  : "answered or cancelled, without effect if the call had already ended";
           case DROPPED -> "dropped by an operator, unless it was already applied";
           default -> Reports.word(ending.outcome());
         };

@@ -34,9 +34,10 @@ class HistoryJsonTest {
     Letter command = KeyItems.of("command", NONE, 0, 0, NONE);
 
     assertThat(shown(Source.CALL, Outcome.ANSWERED).path("summary").asText())
-        .endsWith("with null, so no command follows");
+        .endsWith(
+            "cancelled silently, or answered by its handler with null, so no command follows");
     assertThat(shown(Source.CALL, Outcome.ANSWERED, command).path("summary").asText())
-        .endsWith("without effect if the call had already ended");
+        .endsWith("answered or cancelled, without effect if the call had already ended");
   }
 
   @Test
