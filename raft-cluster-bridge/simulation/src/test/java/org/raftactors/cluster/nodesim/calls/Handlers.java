@@ -78,6 +78,9 @@ final class Handlers {
     /** The keys whose last attempt has failed. */
     private final Set<String> marked = new HashSet<>();
 
+    /** The attempts of keys that were not marked, since the last attempt of a marked key. */
+    private int firstsInARow;
+
     private Kind(String name) {
       this.name = name;
     }
@@ -97,9 +100,11 @@ final class Handlers {
       } else if (running.size() == places && places > 1) {
         world.count("calls: all places taken");
       }
-      if (attempt.badKeys() > 0 && !marked.contains(order.account())) {
-        provider.noteUnmarkedAttempt();
+      boolean isRetry = marked.contains(order.account());
+      if (attempt.badKeys() > 0 && (!isRetry || (places == 1 && firstsInARow >= 3))) {
+        provider.noteExcusedAttempt();
       }
+      firstsInARow = isRetry ? 0 : firstsInARow + 1;
       return attempt;
     }
 

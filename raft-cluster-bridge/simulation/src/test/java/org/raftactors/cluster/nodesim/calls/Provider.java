@@ -58,7 +58,7 @@ public final class Provider {
   final int rate;
 
   private final List<Trouble> troubles = new ArrayList<>();
-  private long unmarkedAttemptAt;
+  private long excusedAttemptAt;
 
   public Provider(World world, Map<String, Object> settings) {
     this.world = world;
@@ -126,12 +126,12 @@ public final class Provider {
     return troubles.contains(trouble);
   }
 
-  void noteUnmarkedAttempt() {
-    unmarkedAttemptAt = world.now();
+  void noteExcusedAttempt() {
+    excusedAttemptAt = world.now();
   }
 
-  /** Returns the last time at which a process attempted a bad key that had not yet failed there. */
-  public long unmarkedAttemptAt() {
-    return unmarkedAttemptAt;
+  /** Returns the last time at which an attempt of a bad key could rightly pass a healthy call. */
+  public long excusedAttemptAt() {
+    return excusedAttemptAt;
   }
 }

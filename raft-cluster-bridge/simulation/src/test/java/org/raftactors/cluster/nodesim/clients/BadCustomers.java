@@ -21,7 +21,8 @@ import org.raftactors.cluster.nodesim.money.Order;
  * call of each other key is attempted within ten seconds.
  *
  * <p>A node can tell a bad key only after a failure. So the time begins anew whenever a node
- * attempts a bad key that has not failed there. A call is excused if any leader has changed.
+ * attempts a bad key that has not failed there. Retries get every fourth start, so it also begins
+ * anew when such a start takes a kind's only place. A call is excused if any leader has changed.
  */
 public final class BadCustomers {
 
@@ -80,7 +81,7 @@ public final class BadCustomers {
     }
     long madeAt = calls.world.now();
     while (!call.wasAttempted()
-        && calls.world.now() < Math.max(madeAt, provider.unmarkedAttemptAt()) + WITHIN.toNanos()) {
+        && calls.world.now() < Math.max(madeAt, provider.excusedAttemptAt()) + WITHIN.toNanos()) {
       calls.world.runFor(Duration.ofMillis(100));
     }
     if (call.wasAttempted()) {
