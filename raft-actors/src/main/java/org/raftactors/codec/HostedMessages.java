@@ -1,9 +1,13 @@
 package org.raftactors.codec;
 
+import java.util.List;
 import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
 import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.log.Payload;
+import org.raftactors.internal.support.pekko.DivertedRef;
 
 /**
  * Gives {@link ProposeHosted} and {@link HostedResult} the layouts of a batch and of its results.
@@ -12,9 +16,17 @@ import org.raftactors.ProposeHosted;
 final class HostedMessages {
   private HostedMessages() {}
 
+  /**
+   * Remoting keeps its queue during a cut, perhaps until the request ids have expired, and
+   * serializes a message only when that leaves the queue. So requests that their client has given
+   * up become one entry that does nothing. A serializer can drop a message only with an error.
+   */
   static ProposeBatch layoutOf(ProposeHosted hosted) {
+    boolean isGivenUp =
+        hosted.replyTo() instanceof DivertedRef<?> client && !client.waits().getAsBoolean();
+    List<Payload> requests = isGivenUp ? List.of(Payload.of(Envelope.quiet(0))) : hosted.requests();
     return new ProposeBatch(
-        hosted.id(), hosted.requests(), hosted.replyTo().unsafeUpcast(), hosted.generation());
+        hosted.id(), requests, hosted.replyTo().unsafeUpcast(), hosted.generation());
   }
 
   static BatchResults layoutOf(HostedResult hosted) {

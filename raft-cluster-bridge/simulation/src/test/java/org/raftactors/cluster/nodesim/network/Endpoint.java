@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.network;
 
 import com.typesafe.config.Config;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class Endpoint implements Remoting {
 
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
+  private @Nullable List<Runnable> queued;
   private long endedAt = Long.MAX_VALUE;
   private long frameBytes;
   private int longestQueue;
@@ -206,8 +208,25 @@ public final class Endpoint implements Remoting {
     return quarantined.containsKey(other.self);
   }
 
+  /**
+   * Keeps all further messages of remoting, and returns the code that sends them. Artery does so
+   * while it cannot connect, and serializes a message only when that leaves its queue.
+   */
+  public Runnable queueMessages() {
+    List<Runnable> sends = new ArrayList<>();
+    queued = sends;
+    return () -> {
+      queued = null;
+      sends.forEach(process::execute);
+    };
+  }
+
   @Override
   public void send(ActorPath recipient, Object message, @Nullable ActorRef sender) {
+    if (queued != null) {
+      queued.add(() -> send(recipient, message, sender));
+      return;
+    }
     Address address = recipient.address();
     if (message instanceof ActorSelectionMessage) {
       // Artery connects for a selection even if it has quarantined the last process there.

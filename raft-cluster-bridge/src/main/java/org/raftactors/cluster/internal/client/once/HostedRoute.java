@@ -126,16 +126,13 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     LaneId id = lane == null ? null : lane.id();
     if (id != null) {
       List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
-      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, to)));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close)));
     }
   }
 
-  private ProposeHosted message(long id, List<Payload> entries, ActorRef<?> replica) {
+  private ProposeHosted message(long id, List<Payload> entries) {
     return new ProposeHosted(
-        id,
-        entries,
-        environment.replies().actorFor(replica),
-        owner.fence(environment.routes().map()));
+        id, entries, environment.replies().actorFor(id), owner.fence(environment.routes().map()));
   }
 
   void advance() {
@@ -168,7 +165,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     BatchReplies replies = environment.replies();
     batch.id =
         replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
-    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt), replica);
+    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt));
     // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
     // way.
     if (pipeline.messagesInFlight() == 1

@@ -128,6 +128,11 @@ public final class BatchReplies implements Extension {
     return (replica.path().address().hasLocalScope() ? direct : actor).narrow();
   }
 
+  /** Returns the address for the answers to one batch, which tells whether they are awaited. */
+  public <A> ActorRef<A> actorFor(long id) {
+    return new DivertedRef<>(actor, this::take, () -> id == 0 || open.containsKey(id)).narrow();
+  }
+
   /** Returns the {@linkplain BatchFences lane} for a new pipeline. */
   public int newLane() {
     return lastLane.incrementAndGet();
