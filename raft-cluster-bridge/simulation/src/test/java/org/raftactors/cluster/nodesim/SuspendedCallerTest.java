@@ -17,10 +17,11 @@ import org.raftactors.cluster.nodesim.network.Network;
 @Tag("long")
 class SuspendedCallerTest {
 
+  private static final String LIFE = "raft-actors.node.client.exactly-once.id-time-to-live";
+
   @Test
   void writeInDoubt_isNotSentAgain_afterItsIdHasExpired() {
-    String life = "raft-actors.node.client.exactly-once.id-time-to-live";
-    try (var cluster = new WaitingCluster(Map.of(life, "1m", "raft-actors.node.partitions", 1))) {
+    try (var cluster = new WaitingCluster(Map.of(LIFE, "1m", "raft-actors.node.partitions", 1))) {
       int leader = Integer.parseInt(cluster.nodes.leaders().get(0).substring(1));
       Machine machine = cluster.nodes.node(leader % 3 + 1);
       Caller caller = cluster.on(leader % 3 + 1);
@@ -48,6 +49,48 @@ class SuspendedCallerTest {
       assertThat(write.join()).isNotInstanceOf(ProposalResult.Rejected.class);
       cluster.propose(caller, "a set later");
     }
+  }
+
+  @Test
+  void lateRetry_isNotSentAgain_afterAShortSuspension() {
+    try (var cluster = new WaitingCluster(Map.of(LIFE, "4m"))) {
+      int leader = leaderOfA(cluster);
+      Machine machine = cluster.nodes.node(leader % 3 + 1);
+      Caller caller = cluster.on(leader % 3 + 1);
+      Caller other = cluster.on(leader);
+      RequestId id = RequestId.forCommand("old");
+      cluster.nodes.answer(other.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
+      writeFor(cluster, other, 190);
+      var network = cluster.nodes.site.network();
+      var others = Set.of("n" + leader, "n" + ((leader + 1) % 3 + 1));
+      network.add(Network.Fault.cut(Set.of(machine.name()), others));
+      var retry = caller.call(it -> it.proposeOnce("a set old", id));
+      cluster.nodes.pass(1);
+
+      caller.process().pause();
+      machine.clock().standStill(true);
+      writeFor(cluster, other, 100);
+      network.heal();
+      machine.clock().standStill(false);
+      caller.process().resume();
+      cluster.nodes.pass(40);
+
+      assertThat(stateAt(cluster, other)).isEqualTo("new");
+      assertThat(retry).isDone();
+    }
+  }
+
+  /** Writes without ids, because a new id would keep the ids beside it for longer. */
+  private static void writeFor(WaitingCluster cluster, Caller at, int seconds) {
+    for (int second = 0; second < seconds; second += 5) {
+      cluster.nodes.answer(at.call(it -> it.propose("a set new"))).resultOrThrow();
+      cluster.nodes.pass(5);
+    }
+  }
+
+  private static int leaderOfA(WaitingCluster cluster) {
+    long partition = cluster.nodes.node(1).process().node().partitionFor("a").value();
+    return Integer.parseInt(cluster.nodes.leaders().get((int) partition - 1).substring(1));
   }
 
   private static String stateAt(WaitingCluster cluster, Caller at) {

@@ -380,7 +380,7 @@ public final class ClientEngine {
 
   /** Makes the sender of a session, or one for requests that carry their own ids. */
   public HostedSender sender(HostedGate gate, boolean session) {
-    Duration life = session ? exactlyOnce.sessionTimeToLive() : exactlyOnce.idTimeToLive();
+    Duration life = exactlyOnce.sessionTimeToLive();
     HostedSender sender = new HostedSender(environment, traffic, gate, session, life);
     senders.add(sender); // if a close has missed it, nothing is admitted any more
     return sender;

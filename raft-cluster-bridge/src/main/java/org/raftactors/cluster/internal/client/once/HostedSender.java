@@ -49,6 +49,8 @@ public final class HostedSender {
   /** Time between two looks at a closed gate. */
   private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
 
+  private static final long LEAST_SUSPENSION_MILLIS = 5_000;
+
   private final ClientEnvironment environment;
   private final LongConsumer traffic;
   private final HostedGate gate;
@@ -310,17 +312,20 @@ public final class HostedSender {
 
   /**
    * Deadlines stand still while the machine is suspended, but the partitions forget ids meanwhile.
-   * Only the wall clock shows that. Unsent calls end too, because their callers may have retried at
-   * another node. A partition refuses the calls of an expired session itself.
+   * Only the wall clock shows that, so its leaps count towards the deadlines. Unsent calls end too,
+   * because their callers may have retried at another node. A partition refuses the calls of an
+   * expired session itself.
    */
   private void followSuspension() {
     long offset = environment.process().currentTimeMillis() - environment.now() / 1_000_000;
     offsetMillis = Math.min(offsetMillis, offset);
-    if (!session && offset - offsetMillis >= timeToLive.toMillis() / 2) {
+    if (!session && offset - offsetMillis >= LEAST_SUSPENSION_MILLIS) {
+      long passed =
+          environment.now() + Math.min(offset - offsetMillis, Integer.MAX_VALUE) * 1_000_000;
       offsetMillis = offset;
-      endHeld(call -> true, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+      endHeld(call -> call.deadline <= passed, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
       for (HostedRoute route : routes.values()) {
-        route.calls.expire(Long.MAX_VALUE);
+        route.calls.expire(passed);
         route.advance();
       }
     }
