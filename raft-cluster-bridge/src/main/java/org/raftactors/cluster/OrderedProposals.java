@@ -141,11 +141,14 @@ final class OrderedProposals<R> {
     }
 
     private void ended(ProposalResult<R> outcome, Duration allowed) {
+      // A call ends early after a suspension, and late after a pause. Its id may then have expired.
+      long late = nanoTime.getAsLong() - deadline;
+      boolean isOnTime = late > -SHORTEST_PAUSE.toNanos() && late < allowed.toNanos() / 2;
       if (outcome instanceof Committed<R> committed) {
         turn.complete(committed);
       } else if (outcome instanceof ProposalResult.Rejected<R> rejected) {
         rejected(rejected);
-      } else if (hasIds && hasMetAFullTable && !isOvertime) {
+      } else if (hasIds && hasMetAFullTable && !isOvertime && isOnTime) {
         // After a lost copy, the client reports a full table as an unknown outcome. A new call gets
         // the table's answer. An id is kept for twice the time of its call, so it outlives both.
         doubt = outcome;

@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
@@ -120,6 +122,7 @@ class OrderedProposalsTest {
     CompletableFuture<?> outcome = propose("a1");
     for (RejectCause cause : List.of(RejectCause.TABLE_FULL, RejectCause.TABLE_BUDGET_FULL)) {
       waitForRoom(cause);
+      now += DEADLINE.toNanos();
       answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
       waitForRoom(cause);
     }
@@ -127,10 +130,26 @@ class OrderedProposalsTest {
     assertThat(outcome).isCompleted();
   }
 
+  /** A call ends early after a suspension, and late after a pause. Its id may then be forgotten. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 900})
+  void commandInDoubt_isNotSentAgain_afterItsProcessHasStoodStill(int seconds) {
+    CompletableFuture<?> outcome = propose("a1");
+    waitForRoom(RejectCause.TABLE_FULL);
+    sent.clear();
+
+    now += Duration.ofSeconds(seconds).toNanos();
+    answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+
+    assertThat(sent).isEmpty();
+    assertThatThrownBy(outcome::join).hasMessageContaining("TIMED_OUT");
+  }
+
   @Test
   void outageAfterAFullTable_endsWithTheUnknownOutcome() {
     CompletableFuture<?> outcome = propose("a1");
     waitForRoom(RejectCause.TABLE_FULL);
+    now += DEADLINE.toNanos();
     answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
     now += DEADLINE.toNanos() / 2;
     answer("a1", FULL);
