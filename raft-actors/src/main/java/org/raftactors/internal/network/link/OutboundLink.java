@@ -57,6 +57,9 @@ final class OutboundLink implements ReplicaLinks.Link {
     private volatile long pingedAt;
     private volatile boolean awaitsPong;
 
+    /** True if it has been silent for longer than most stalls last. Replicas then use remoting. */
+    private volatile boolean isOverdue;
+
     /** Of the loop: true once the other side has said that it has a new certificate. */
     private boolean isOutdatedThere;
 
@@ -187,6 +190,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   public boolean send(PeerMessage message) {
     Connection connection = openConnection();
     return connection != null
+        && !connection.isOverdue
         && connection.wire.mayHost(message.group(), message.to())
         && send(connection, PeerFrames.encode(message));
   }
@@ -399,6 +403,7 @@ final class OutboundLink implements ReplicaLinks.Link {
    * two sides may forget idle connections.
    */
   boolean isSilent(Connection connection, long now, long timeout) {
+    connection.isOverdue = connection.awaitsPong && now - connection.silentSince > 2 * timeout;
     if (connection.awaitsPong) {
       long allowed = connection == open ? congestion.linkTimeout(address.host(), timeout) : timeout;
       return now - connection.silentSince > allowed;

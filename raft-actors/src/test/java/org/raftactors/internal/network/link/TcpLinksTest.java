@@ -307,7 +307,7 @@ class TcpLinksTest {
         SocketChannel out = SocketChannel.open(server.getLocalAddress())) {
       var settings = new LinkSettings(true, HOST, HOST, 0, PENDING, 1 << 20, Duration.ofHours(1));
       LinkLoop loop = new LinkLoop(server, links(), settings, null, Runnable::run);
-      loop.stop();
+      resources.add(loop::stop);
       resources.add(loop::run);
       Congestion congestion = new Congestion(() -> 0);
       var link =
@@ -325,7 +325,10 @@ class TcpLinksTest {
       link.heard(connection, InboundLink.STILL_READING);
 
       long heardAt = System.nanoTime();
+      assertThat(link.isSilent(connection, heardAt, timeout)).isFalse();
+      assertThat(link.send(small(1))).isTrue();
       assertThat(link.isSilent(connection, heardAt + 9 * timeout, timeout)).isFalse();
+      assertThat(link.send(small(2))).as("the spared link takes a message").isFalse();
       assertThat(link.isSilent(connection, heardAt + 11 * timeout, timeout)).isTrue();
     }
   }

@@ -109,12 +109,15 @@ public final class SimulatedLinks implements ReplicaLinks {
 
     /** The pings of links have no model, so only those of remoting show a congestion. */
     private boolean isOverdue(Connection connection) {
-      long silence =
-          Math.max(connection.stalledNanos(), silentSince < 0 ? 0 : world.now() - silentSince);
+      long silence = silenceOf(connection);
       return silence > TIMEOUT
           && silence
               > Congestion.of(ProcessEnvironment.of(endpoint.system()))
                   .linkTimeout(to.host(), TIMEOUT);
+    }
+
+    private long silenceOf(Connection connection) {
+      return Math.max(connection.stalledNanos(), silentSince < 0 ? 0 : world.now() - silentSince);
     }
 
     private void backOff(long untilItFails) {
@@ -177,7 +180,7 @@ public final class SimulatedLinks implements ReplicaLinks {
 
     @Override
     public boolean send(PeerMessage message) {
-      if (!isOpen()) {
+      if (!isOpen() || silenceOf(open) > 2 * TIMEOUT) {
         return false;
       }
       ByteBuffer frame = PeerFrames.encode(message);
