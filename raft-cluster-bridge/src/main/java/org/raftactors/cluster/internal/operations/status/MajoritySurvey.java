@@ -63,6 +63,7 @@ final class MajoritySurvey {
   private final Set<NodeId> doubtful = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> stopping = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, DiskRoom> disks = new ConcurrentHashMap<>();
+  private volatile boolean hasOldMap;
 
   /** Prepares a survey in which the replicas on some nodes do not count. */
   MajoritySurvey(ActorSystem<?> system, NodeState state, Addresses addresses, Set<NodeId> without) {
@@ -119,7 +120,13 @@ final class MajoritySurvey {
               .thenAcceptBoth(told, (judged, facts) -> judged.forEach(note));
     }
     return done.thenApplyAsync(
-        last -> new ClusterReadiness(problems, leaders), ProcessEnvironment.of(system).executor());
+        last -> {
+          if (hasOldMap && !without.isEmpty()) { // The map may lack a partition that needs them.
+            problems.add("node %s cannot judge: its map lags".formatted(state.presence().self()));
+          }
+          return new ClusterReadiness(problems, leaders);
+        },
+        ProcessEnvironment.of(system).executor());
   }
 
   /**
@@ -153,6 +160,9 @@ final class MajoritySurvey {
 
   private void takeIn(NodeId node, NodeAnswer answer) {
     disks.put(node, DiskRoom.of(answer));
+    if (answer.facts().life().mapVersion() > Math.max(0, map.version())) {
+      hasOldMap = true;
+    }
     if (answer.facts().life().stopping()) {
       stopping.add(node);
     }

@@ -1,0 +1,59 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.ClusterPartitions;
+import org.raftactors.cluster.ClusterReadiness;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.state.StateDisk;
+
+/** The requests of an operator meet a node whose own map lacks a partition or a level. */
+@Tag("long")
+class OldMapsTest {
+
+  private final SteeredCluster cluster =
+      new SteeredCluster(5, Map.of(Bank.SETTING, true, StateDisk.SETTING, true), false).start();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void restartedNode_allowsNoStop_whileItsMapLacksAPartition() {
+    Set<NodeId> holder = Set.of(new NodeId(createAlone().nodeId()));
+    Machine asked = cluster.node(3);
+    asked.kill();
+    cluster.pass(5);
+    asked.start();
+    cluster.world.runUntil(
+        () -> asked.process().hasNode() && asked.process().state().started().isDone(),
+        Duration.ofMinutes(1));
+    assertThat(asked.process().state().routingMap().partitions().named("lone")).isEmpty();
+
+    ClusterReadiness answer = cluster.ask(asked, at -> at.cluster().readiness(holder));
+
+    assertThat(answer.problems()).singleElement().asString().contains("n3 cannot judge");
+  }
+
+  /** Creates a partition with one replica, and returns the node of that replica. */
+  private Machine createAlone() {
+    cluster.ask(
+        cluster.node(2),
+        at -> {
+          ClusterPartitions partitions = at.cluster().partitions();
+          return partitions.create("lone", 1).thenCompose(partitions::whenDone);
+        });
+    cluster.pass(3);
+    assertThat(cluster.node(1).process().state().partitions()).hasSize(4);
+    return cluster.node(1);
+  }
+}
