@@ -69,8 +69,12 @@ final class CallingCluster implements AutoCloseable {
   private final Map<Machine, RaftClient<String, String, String>> clients = new HashMap<>();
 
   CallingCluster(int count) {
+    this(count, true);
+  }
+
+  CallingCluster(int count, boolean atNewestLevel) {
     Map<String, Object> settings =
-        Map.of(StateDisk.SETTING, true, NodeConfiguration.NEWEST_LEVEL, true);
+        Map.of(StateDisk.SETTING, true, NodeConfiguration.NEWEST_LEVEL, atNewestLevel);
     nodes = new SteeredCluster(count, settings, false);
     nodes.site.machines().forEach(this::install);
     nodes.start();

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +13,9 @@ import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 
 /** The requests of an operator meet a node whose own map lacks a partition or a level. */
@@ -42,6 +45,25 @@ class OldMapsTest {
     ClusterReadiness answer = cluster.ask(asked, at -> at.cluster().readiness(holder));
 
     assertThat(answer.problems()).singleElement().asString().contains("n3 cannot judge");
+  }
+
+  @Test
+  void cutOffNode_doesNotClaimThatNoPairIsStalled_afterItHasMissedTheLevel() {
+    cluster.cutOff(cluster.node(3));
+    order(Order.Kind.DEPOSIT, "deposit", "-");
+    order(Order.Kind.PAY, Order.REFUSED, Bank.ACCOUNTS.get(2));
+    cluster.pass(8);
+    assertThat(cluster.ask(cluster.node(2), at -> at.cluster().stalledPairs()).size()).isOne();
+
+    assertThatThrownBy(() -> cluster.ask(cluster.node(3), at -> at.cluster().auditPairs()))
+        .hasMessageContaining("lacks the present cluster map");
+  }
+
+  private void order(Order.Kind kind, String id, String to) {
+    String from = Bank.ACCOUNTS.get(1);
+    String order = new Order(from, kind, id, 1, to).toString();
+    NodeProcess at = cluster.node(2).process();
+    cluster.ask(cluster.node(2), node -> at.client(from).propose(from, order)).resultOrThrow();
   }
 
   /** Creates a partition with one replica, and returns the node of that replica. */

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,6 +22,7 @@ import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -75,6 +78,15 @@ final class SteeredCluster implements AutoCloseable {
 
   void pass(int seconds) {
     world.runFor(Duration.ofSeconds(seconds));
+  }
+
+  /** Cuts a node off from all others, and lets them elect their leaders. */
+  void cutOff(Machine machine) {
+    Set<String> others = new TreeSet<>(site.machines().stream().map(Machine::name).toList());
+    others.remove(machine.name());
+    site.network().add(Network.Fault.cut(Set.of(machine.name()), others));
+    site.network().add(Network.Fault.cut(others, Set.of(machine.name())));
+    pass(5);
   }
 
   /** Starts or stops a trickle of writes to all partitions. */

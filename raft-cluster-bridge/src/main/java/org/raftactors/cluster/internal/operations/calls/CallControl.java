@@ -27,6 +27,7 @@ import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.internal.runtime.post.NodePost;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -78,7 +79,7 @@ public record CallControl(
   private CompletionStage<?> mapped() {
     return changes
         .get()
-        .<CompletionStage<?>>map(MapChanges::awaitRoutingMap)
+        .<CompletionStage<?>>map(started -> started.awaitRoutingMap(Feature.CALLS))
         .orElseGet(() -> failedStage(new IllegalStateException(ChangeOutcomes.NOT_STARTED)));
   }
 

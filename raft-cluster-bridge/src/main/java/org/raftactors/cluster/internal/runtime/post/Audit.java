@@ -144,7 +144,7 @@ public final class Audit {
   /** An old map would hide the pairs of the partitions that it lacks. */
   private CompletionStage<?> mapped() {
     var started = changes.get().filter(any -> state.started().isDone());
-    return started.isPresent() ? started.get().awaitRoutingMap() : notStarted();
+    return started.isPresent() ? started.get().awaitRoutingMap(Feature.KEY_MESSAGES) : notStarted();
   }
 
   private static CompletionStage<?> notStarted() {

@@ -22,6 +22,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
 import org.raftactors.cluster.internal.runtime.state.NotChangedException.Obstacle;
+import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -90,13 +91,20 @@ public final class MapChanges {
 
   /**
    * Waits until the {@linkplain NodeState#routingMap map for requests} lacks no partition, or
-   * fails. While the system partition does not answer, any map that it has decided must do.
+   * fails. While the system partition does not answer, any decided map must do that allows a
+   * feature. By another map, a node that is cut off would deny that the feature is in use.
    */
-  public CompletionStage<?> awaitRoutingMap() {
+  public CompletionStage<?> awaitRoutingMap(Feature feature) {
     long end = process.nanoTime() + TO_BORROW.toNanos();
-    return compare(state.routingMap(), LAST_ATTEMPT)
-        .thenApply(it -> it.orElse(null) instanceof SystemAnswer.Stale old ? old.version() : 0L)
-        .thenCompose(version -> known(state::routingMap, Math.max(1, version), end))
+    boolean allows = state.routingMap().allows(feature);
+    return compare(state.routingMap(), allows ? LAST_ATTEMPT : TO_BORROW)
+        .thenCompose(
+            it -> {
+              long version = it.orElse(null) instanceof SystemAnswer.Stale old ? old.version() : 1;
+              return it.isPresent() || allows
+                  ? known(state::routingMap, Math.max(1, version), end)
+                  : CompletableFuture.completedStage(false);
+            })
         .thenAccept(
             isKnown -> {
               if (!isKnown) {
