@@ -3,16 +3,25 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
@@ -57,6 +66,33 @@ class OldMapsTest {
 
     assertThatThrownBy(() -> cluster.ask(cluster.node(3), at -> at.cluster().auditPairs()))
         .hasMessageContaining("lacks the present cluster map");
+  }
+
+  @Test
+  void backup_getsAPartition_thatItsOnlyNodeRunsByABorrowedMap(@TempDir Path scratch)
+      throws IOException {
+    Machine holder = createAlone();
+    String journal = holder.process().clusterId() + "|0|1";
+    holder.kill();
+    holder.device().forget(holder.disk().path(NodeConfiguration.DIRECTORY), journal);
+    holder.start();
+    cluster.pass(15);
+    NodeState state = holder.process().state();
+    assertThat(state.partitions().keySet()).filteredOn(state::isBorrowed).hasSize(1);
+
+    NodeProcess at = cluster.node(2).process();
+    byte[] backup = cluster.answer(at.process().callBlocking(() -> backupAt(at)));
+
+    var contents = BackupFile.write(new ByteArrayInputStream(backup), scratch.resolve("backup"));
+    assertThat(contents.parts()).hasSize(4);
+  }
+
+  private static byte[] backupAt(NodeProcess at) {
+    try (InputStream stream = at.node().backup(Duration.ofSeconds(10))) {
+      return stream.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void order(Order.Kind kind, String id, String to) {

@@ -117,7 +117,7 @@ public final class NodeBackups {
 
   private Optional<OwnSnapshots.Replica> replica(PartitionId partition) {
     NodeState.Replica running = state.replicas().get(partition);
-    MappedPartition known = state.map().partitions().get(partition);
+    MappedPartition known = state.routingMap().partitions().get(partition);
     if (running == null || known == null || !hasStarted()) {
       return Optional.empty();
     }
