@@ -251,8 +251,8 @@ public final class WebCallers<C, Q, R> {
     }
     var reply = new CompletableFuture<WebReply>();
     var unused =
-        completedFuture(reply)
-            .thenCompose(work)
+        completedFuture(request)
+            .thenCompose(any -> work.apply(reply))
             .whenComplete(
                 (result, failure) -> {
                   if (failure == null) {
