@@ -13,6 +13,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.WebReply;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.context.request.NativeWebRequest;
@@ -85,7 +86,17 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     if (reply.status() < 300) { // The controller has chosen its status and headers for a success.
       entity.headers(wrapper.getHeaders());
     }
-    entities.get().handleReturnValue(entity.body(reply.body()), type, container, request);
+    // Spring HATEOAS puts one handler before all others, which chooses among them by the type.
+    var answer = entity.body(reply.body());
+    var method =
+        new AnnotatedMethod(Objects.requireNonNull(type.getMethod())) {
+          @Override
+          protected Class<?> getContainingClass() {
+            return type.getContainingClass();
+          }
+        };
+    var ofAnswer = returned instanceof ResponseEntity ? type : method.getReturnValueType(answer);
+    entities.get().handleReturnValue(answer, ofAnswer, container, request);
   }
 
   @Override
