@@ -24,6 +24,7 @@ import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.util.DisconnectedClientHelper;
 
 /** Sends the replies and outcomes that controllers return, and the failures that concern a node. */
 final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExceptionResolver {
@@ -118,6 +119,8 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     } else if (isOfNode && failure instanceof AsyncRequestTimeoutException) {
       // Spring would answer 503, although a write may still be applied.
       return send(response, 504, "Unknown: there is no outcome yet. Retry with the same id.");
+    } else if (isOfNode && DisconnectedClientHelper.isClientDisconnectedException(failure)) {
+      response.setStatus(500); // Spring 6 would answer 200, even if another connection has broken.
     }
     return null;
   }

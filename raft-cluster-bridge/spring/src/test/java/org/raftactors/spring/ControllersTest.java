@@ -177,6 +177,11 @@ class ControllersTest {
   }
 
   @Test
+  void failedStage_gets500_ifSpringTakesItForALostCaller() {
+    assertThat(answer("/provider", add("provider", 1), ID, "1")).startsWith("500 ");
+  }
+
+  @Test
   void laterStage_answersTheSameRequest() {
     assertThat(answer("/twice", add("twice", 1), ID, "1")).isEqualTo("200 {\"sum\":2}");
     assertThatThrownBy(() -> context.getBean(Tally.Routes.class).read("a"))

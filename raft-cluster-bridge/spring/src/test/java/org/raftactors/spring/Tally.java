@@ -196,6 +196,13 @@ class Tally {
       return ResponseEntity.ok(client.propose(add).toCompletableFuture().join());
     }
 
+    @PostMapping("/provider")
+    Object provider(@RequestBody Add add) {
+      var steps = raft.forRequest();
+      return CompletableFuture.failedStage(new IOException("Connection reset by peer"))
+          .thenCompose(approved -> steps.write(add));
+    }
+
     @GetMapping("/bare/{name}")
     Object bareRead(@PathVariable("name") String name) {
       return client.read(name, ReadLevel.LINEARIZABLE);
