@@ -14,12 +14,14 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.context.request.async.DeferredResultProcessingInterceptor;
 import org.springframework.web.context.request.async.WebAsyncUtils;
+import org.springframework.web.servlet.config.annotation.DelegatingWebMvcConfiguration;
 import org.springframework.web.servlet.support.RequestContextUtils;
 import org.springframework.web.util.UriUtils;
 
@@ -60,6 +62,12 @@ final class Requests {
     if (servlet.getAttribute(REQUEST) instanceof WebRequest known) {
       return known;
     }
+    var context = RequestContextUtils.findWebApplicationContext(servlet);
+    var configurers = DelegatingWebMvcConfiguration.class;
+    if (context != null && context.getBeanProvider(configurers).getIfAvailable() == null) {
+      throw new IllegalStateException( // Spring would send each reply as JSON, with 200.
+          "RaftHttp needs DelegatingWebMvcConfiguration instead of WebMvcConfigurationSupport");
+    }
     // The server reuses its request after the answer, so later steps must not read from it.
     // An id has the text that @RequestHeader gives, so retries match ids that a controller has
     // made.
@@ -75,7 +83,7 @@ final class Requests {
             servlet.getMethod(),
             UriUtils.decode(servlet.getRequestURI(), UTF_8),
             Objects.requireNonNullElse(servlet.getQueryString(), ""),
-            servlet.getHeader(ID) == null ? new byte[0] : body(servlet),
+            servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context),
             headers::get);
     servlet.setAttribute(REQUEST, request);
     WebAsyncUtils.getAsyncManager(servlet)
@@ -91,9 +99,8 @@ final class Requests {
   }
 
   /** Returns the body as it was sent, or the fields of a form. It is never incomplete. */
-  private static byte[] body(HttpServletRequest servlet) {
-    var context = Objects.requireNonNull(RequestContextUtils.findWebApplicationContext(servlet));
-    BodyAdvice bodies = context.getBean(BodyAdvice.class);
+  private static byte[] body(HttpServletRequest servlet, @Nullable BeanFactory context) {
+    BodyAdvice bodies = Objects.requireNonNull(context).getBean(BodyAdvice.class);
     String type = Objects.toString(servlet.getContentType(), "").toLowerCase(Locale.ROOT);
     boolean isForm = type.startsWith("application/x-www-form-urlencoded");
     if (servlet.getAttribute(BODY) instanceof byte[] kept && (kept.length > 0 || !isForm)) {

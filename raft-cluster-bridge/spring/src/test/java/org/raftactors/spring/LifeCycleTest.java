@@ -47,6 +47,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurationSupport;
 
 @Tag("long")
 class LifeCycleTest {
@@ -158,6 +159,14 @@ class LifeCycleTest {
   @MethodSource("wrongSettings")
   void start_throwsTheLibrarysErrorWithCode78(PropertySource<?> own, String text) {
     assertRefused(own, 78, text);
+  }
+
+  @Test
+  void write_isNotProposed_ifSpringIgnoresTheStartersHandlers() {
+    var context = start(Map.of(), WebMvcConfigurationSupport.class);
+
+    assertThat(Tally.answer(context, "/unread", "a", "Idempotency-Key", "1")).startsWith("500 ");
+    assertThat(Tally.answer(context, "/bare/unread", null)).contains("\"sum\":0");
   }
 
   /** Spring prints only that message, and Pekko wraps the library's error in one of its own. */
