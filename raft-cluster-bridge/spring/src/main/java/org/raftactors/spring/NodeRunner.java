@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
@@ -128,7 +129,10 @@ final class NodeRunner implements SmartLifecycle, ApplicationRunner, Ordered {
   @Override
   public void stop() {
     checks.shutdown();
-    if (!terminated.isDone()) {
+    if (HostCluster.hasRole(system.settings().config())) {
+      system.terminate(); // The coordinated shutdown stops a guest after its shards have moved.
+      terminated.join();
+    } else if (!terminated.isDone()) {
       CompletableFuture.anyOf(node.stop().toCompletableFuture(), terminated).join();
     }
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.ProposalResult;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
@@ -203,6 +205,35 @@ class LifeCycleTest {
     context.close();
 
     assertThat(pool.wasLive).isCompletedWithValue(false);
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void guest_serves_whileItsShardsMove() {
+    var context =
+        start(
+            Map.of(
+                "raft-actors.node.form-cluster",
+                false,
+                "pekko.cluster.roles",
+                "raft-node",
+                "pekko.cluster.seed-nodes",
+                "pekko://application@127.0.0.1:${" + PORT + "}"));
+    RaftClient<Add, String, Sum> client = context.getBean(RaftClient.class);
+    var last = new CompletableFuture<ProposalResult<Sum>>();
+    CoordinatedShutdown.get(context.getBean(ActorSystem.class))
+        .addTask(
+            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+            "last-write",
+            () ->
+                client
+                    .propose(new Add("a", 1))
+                    .thenAccept(last::complete)
+                    .thenApply(any -> Done.getInstance()));
+
+    context.close();
+
+    assertThat(last).isCompletedWithValueMatching(ProposalResult.Committed.class::isInstance);
   }
 
   @SuppressWarnings("unchecked")
