@@ -37,7 +37,7 @@ final class OrderedProposals<R> {
   /** The newest command of each key that has an open or failed command. */
   private final Map<String, CompletableFuture<Committed<R>>> newest = new ConcurrentHashMap<>();
 
-  private boolean takesMore = true;
+  private volatile boolean takesMore = true;
   private volatile boolean stopped;
   private volatile boolean hasMetAFullTable;
 

@@ -59,6 +59,9 @@ public final class RaftFlow<C, R> {
   /** Held ids do not expire, so a flow that filled a table with them would wait for itself. */
   private static final int MOST_HELD_IDS = 4_096;
 
+  /** A flow that fails at each restart must still take the later commands, to renew their ids. */
+  private static final long READS_ON_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final RaftClient<C, ?, R> client;
   private final int maxInFlight;
   private final Duration within;
@@ -135,7 +138,8 @@ public final class RaftFlow<C, R> {
    * once all nodes read it. Below that level, and in a {@link RaftGroup}, the time to live counts
    * from the moment at which the command was first applied. The flow logs a warning when it has
    * held an id for about half of its time to live without a renewal. Each restart that reaches a
-   * command renews its id.
+   * command renews its id. After a command has failed, the flow therefore reads its source for
+   * another second before it fails, and sends none of those commands.
    *
    * <p>The room for ids limits the lasting rate. With the defaults, a partition takes about 430
    * commands a second, and so does a whole node for each 256 MiB of its heap. The ids that flows
@@ -202,22 +206,23 @@ public final class RaftFlow<C, R> {
     return CompletableFuture.completedFuture(command)
         .thenCompose(
             any -> {
-              try {
-                String key = client.keys().ofCommand(command);
-                RequestId id =
-                    idOf == null
-                        ? null
-                        : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
-                if (id != null) {
-                  RequestId held = client.hosted().renewable(key, command, id);
-                  ids.hold(left -> client.hosted().renew(key, held, left));
-                }
-                return proposals.propose(
-                    key, command, left -> client.hosted().proposeInFlow(key, command, id, left));
-              } catch (RuntimeException | Error e) {
-                proposals.takeNoMore(); // the command may belong to any key
-                throw e;
+              String key = client.keys().ofCommand(command);
+              RequestId id =
+                  idOf == null
+                      ? null
+                      : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
+              if (id != null) {
+                RequestId held = client.hosted().renewable(key, command, id);
+                ids.hold(left -> client.hosted().renew(key, held, left));
               }
+              return proposals.propose(
+                  key, command, left -> client.hosted().proposeInFlow(key, command, id, left));
+            })
+        .exceptionallyCompose(
+            failure -> {
+              proposals.takeNoMore();
+              var pause = client.hosted().process().timer(idOf == null ? 0 : READS_ON_NANOS);
+              return pause.thenCompose(over -> CompletableFuture.failedFuture(failure));
             })
         .handle(
             (committed, failure) ->

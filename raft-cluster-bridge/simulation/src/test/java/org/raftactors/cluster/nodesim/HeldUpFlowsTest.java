@@ -112,6 +112,39 @@ class HeldUpFlowsTest {
   }
 
   @Test
+  void laterCommands_areNotDoubled_whileEachRestartFailsAtAnEarlierCommand() {
+    List<String> later = List.of("second a", "second b", "second c");
+    cluster.await(run(later, Flow.create()), 10); // as the run before the first failure does
+    var queue =
+        Source.single("first " + "x".repeat(2 << 20))
+            .concat(Source.from(later))
+            .throttle(1, Duration.ofMillis(100));
+    for (int restart = 0; restart < 9; restart++) {
+      cluster.pass(LIFE_SECONDS / 3);
+      var failure = run(queue, Flow.create()).handle((done, thrown) -> String.valueOf(thrown));
+      assertThat(cluster.await(failure, 10)).contains("command-too-large");
+    }
+
+    cluster.await(run(later, Flow.create()), 10);
+
+    assertThat(cluster.appliedTo("second")).isEqualTo(3);
+  }
+
+  @Test
+  void laterCommands_areNotDoubled_whileEachRestartIsCancelledBeforeTheirTurn() {
+    List<String> commands = List.of("key a", "key b", "key c", "key d");
+    cluster.await(run(commands, Flow.create()), 10);
+    for (int restart = 0; restart < 9; restart++) {
+      cluster.pass(LIFE_SECONDS / 3);
+      cluster.await(run(commands, Flow.<String>create().take(1)), 10);
+    }
+
+    cluster.await(run(commands, Flow.create()), 10);
+
+    assertThat(cluster.appliedTo("key")).isEqualTo(4);
+  }
+
+  @Test
   void singleRequest_keepsItsId_whileItIsRetried() {
     Runnable retry =
         () ->

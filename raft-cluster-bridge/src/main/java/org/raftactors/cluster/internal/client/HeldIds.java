@@ -71,8 +71,9 @@ public final class HeldIds {
     held.poll();
   }
 
-  /** Lets all ids expire, because the stream has ended. */
+  /** Renews all ids a last time, because a stream may end before its first round. */
   public void stop() {
+    held.forEach(id -> renew(id, round));
     stopped = true;
     held.clear();
   }
