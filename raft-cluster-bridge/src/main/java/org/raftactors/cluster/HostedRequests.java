@@ -208,7 +208,7 @@ final class HostedRequests<C, R> {
 
   /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
   private boolean mayRenew() {
-    if (host.map().allows(Feature.ID_RENEWAL)) {
+    if (host.routes().allowsRenewals()) {
       return true;
     }
     host.gates().askForLevel(Feature.ID_RENEWAL.level());

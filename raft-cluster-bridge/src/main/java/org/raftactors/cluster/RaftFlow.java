@@ -135,11 +135,11 @@ public final class RaftFlow<C, R> {
    * demand. Unless this client is cut off from the partition, an id therefore lasts for at least
    * half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command is
    * emitted or the stream ends. Renewals need format level 5, to which the flow raises the cluster
-   * once all nodes read it. Below that level, and in a {@link RaftGroup}, the time to live counts
-   * from the moment at which the command was first applied. The flow logs a warning when it has
-   * held an id for about half of its time to live without a renewal. Each restart that reaches a
-   * command renews its id. After a command has failed, the flow therefore reads its source for
-   * another second before it fails, and sends none of those commands.
+   * once all nodes read it. Below that level, and in a {@link RaftGroup} that does not record, the
+   * time to live counts from the moment at which the command was first applied. The flow logs a
+   * warning when it has held an id for about half of its time to live without a renewal. Each
+   * restart that reaches a command renews its id. After a command has failed, the flow therefore
+   * reads its source for another second before it fails, and sends none of those commands.
    *
    * <p>The room for ids limits the lasting rate. With the defaults, a partition takes about 430
    * commands a second, and so does a whole node for each 256 MiB of its heap. The ids that flows

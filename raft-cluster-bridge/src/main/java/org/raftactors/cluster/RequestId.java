@@ -33,8 +33,8 @@ import org.raftactors.internal.support.util.Hashes;
  * raft-actors.partition.max-entry-bytes}. Two keys with the same hash then share their ids and
  * timers.
  *
- * <p>A retry does not let the id's time begin anew if its command is within those 85 bytes, or if a
- * split has separated the keys of its batch.
+ * <p>A retry does not let the id's time begin anew if its command is within those 85 bytes, if a
+ * split has separated the keys of its batch, or in a {@link RaftGroup} that does not record.
  */
 public final class RequestId {
   private final String text;

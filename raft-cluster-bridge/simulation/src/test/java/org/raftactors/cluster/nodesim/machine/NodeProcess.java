@@ -153,11 +153,12 @@ public final class NodeProcess implements Caller {
     if (machine.state().isUsed()) {
       var unusedStore = StateStore.get(system);
     }
-    node = RaftNode.get(system);
     if (machine.program() != null) {
+      node = machine.nodeId().isEmpty() ? null : RaftNode.get(system); // A group has no node.
       var unusedProgram = machine.program().start(this).thenAccept(this::hasStarted);
       return;
     }
+    node = RaftNode.get(system);
     var unusedStart =
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
             .thenAccept(this::hasStarted);

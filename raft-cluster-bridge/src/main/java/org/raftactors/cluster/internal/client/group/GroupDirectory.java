@@ -76,6 +76,7 @@ public final class GroupDirectory implements Routes, ClientHost {
   private final ConnectionWatch connections;
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
   private volatile Set<ActorRef<RaftPartition.Command>> tracing = Set.of();
+  private volatile boolean records;
   private final AtomicLong epoch = new AtomicLong(1);
 
   GroupDirectory(String name, int replicas, Duration deadline, ConnectionWatch connections) {
@@ -264,13 +265,23 @@ public final class GroupDirectory implements Routes, ClientHost {
     return false;
   }
 
-  /** The keys of a group say nothing about the traffic of a node. */
+  /** Notes that the application records. Each release that can record also reads renewals. */
+  public void noteRecording() {
+    records = true;
+  }
+
+  @Override
+  public boolean allowsRenewals() {
+    return records;
+  }
+
   /** A group has no format level. A replica of an earlier release rejects the request. */
   @Override
   public boolean allowsWatches() {
     return true;
   }
 
+  /** The keys of a group say nothing about the traffic of a node. */
   @Override
   public boolean hasClusterKeys() {
     return false;

@@ -30,7 +30,6 @@ import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.hosted.client.Request;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -178,8 +177,7 @@ public final class HostedSender {
     boolean owned =
         gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
     Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
-    boolean renews =
-        entry instanceof HostedEntry.Once && environment.routes().map().allows(Feature.ID_RENEWAL);
+    boolean renews = entry instanceof HostedEntry.Once && environment.routes().allowsRenewals();
     route(Request.of(call, entry, owner, renews), known, now);
     usedAt = now;
   }

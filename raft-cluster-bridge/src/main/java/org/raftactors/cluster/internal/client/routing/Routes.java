@@ -62,6 +62,11 @@ public interface Routes {
     return map().allows(Feature.WATCHES);
   }
 
+  /** Tells whether all replicas can read the renewal of a request id. */
+  default boolean allowsRenewals() {
+    return map().allows(Feature.ID_RENEWAL);
+  }
+
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
 
