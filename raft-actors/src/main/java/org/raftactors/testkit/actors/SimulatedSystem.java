@@ -128,6 +128,7 @@ public final class SimulatedSystem implements AutoCloseable {
     }
     return ConfigFactory.parseString(text.toString())
         .withFallback(ConfigFactory.defaultReferenceUnresolved())
+        .withFallback(ConfigFactory.systemProperties()) // Defaults may refer to them.
         .resolve();
   }
 

@@ -41,9 +41,7 @@ public final class SettingNames {
    * are read once, because the configuration library caches its files for only one loader.
    */
   private static final Config OWN_DEFAULTS =
-      ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader())
-          .resolve()
-          .withOnlyPath(ROOT);
+      oursIn(ConfigFactory.defaultReferenceUnresolved(SettingNames.class.getClassLoader()));
 
   /**
    * Any section of a plugin or a dispatcher has one of these. A store is known by the setting that
@@ -145,8 +143,13 @@ public final class SettingNames {
 
   /** The defaults of every module that is there. */
   static Config reference() {
-    Config all = ConfigFactory.defaultReferenceUnresolved();
-    return OWN_DEFAULTS.withFallback(all.withOnlyPath(ROOT).resolveWith(all));
+    return OWN_DEFAULTS.withFallback(oursIn(ConfigFactory.defaultReferenceUnresolved()));
+  }
+
+  /** The defaults of any library may refer to system properties, which are no defaults of ours. */
+  private static Config oursIn(Config defaults) {
+    Config properties = ConfigFactory.systemProperties().withoutPath(ROOT);
+    return defaults.withFallback(properties).resolve().withOnlyPath(ROOT);
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,6 +78,26 @@ class SettingNamesTest {
         .singleElement()
         .asString()
         .contains("does not set raft-actors.tails.memory");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "reports.directory = ${java.io.tmpdir}/reports",
+        "raft-actors.mine.directory = ${java.io.tmpdir}/mine",
+        "raft-actors.mine = ${raft-actors.tails} { a = 1 }, raft-actors.mine.a = 2"
+      })
+  void defaultsOfAnotherLibrary_areAccepted(String text, @TempDir Path directory)
+      throws IOException {
+    Files.writeString(directory.resolve("reference.conf"), text);
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
+      thread.setContextClassLoader(loader);
+      assertThat(SettingNames.warnings(ConfigFactory.load())).isEmpty();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
   }
 
   @ParameterizedTest

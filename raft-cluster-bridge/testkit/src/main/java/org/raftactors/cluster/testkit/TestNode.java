@@ -91,6 +91,7 @@ final class TestNode {
                 .withFallback(DEFAULTS)
                 .withFallback(RaftNode.defaults())
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .withFallback(ConfigFactory.systemProperties()) // Defaults may refer to them.
                 .resolve());
   }
 
