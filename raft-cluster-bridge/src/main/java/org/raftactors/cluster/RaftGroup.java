@@ -81,8 +81,9 @@ public final class RaftGroup<C, Q, R> {
   }
 
   /**
-   * Returns a group, without starting a replica. An actor system that only sends requests needs no
-   * directory. Calls with the same name share their connection to the group.
+   * Returns a group, without starting a replica. An actor system that only sends requests needs a
+   * directory only for its {@code StateStore}. Calls with the same name share their connection to
+   * the group.
    *
    * @param system an actor system that runs no {@link RaftNode}
    * @param name names the group and its data: 1 to 64 letters, digits, dots, dashes and
