@@ -69,6 +69,9 @@ public final class Training {
             .withValue("data", ConfigValueFactory.fromAnyRef(data.toString()))
             .withFallback(ConfigFactory.parseResources("training.conf"))
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
+            // Defaults may refer to system properties, but those must not configure these nodes.
+            .withFallback(
+                ConfigFactory.systemProperties().withoutPath("pekko").withoutPath("raft-actors"))
             .resolve()
             // A plain value ends the fallbacks, to which Pekko would add the system properties.
             .withFallback(ConfigValueFactory.fromAnyRef(""));
