@@ -54,7 +54,7 @@ class SuspendedCallerTest {
   @Test
   void lateRetry_isNotSentAgain_afterAShortSuspension() {
     try (var cluster = new WaitingCluster(Map.of(LIFE, "4m"))) {
-      int leader = leaderOfA(cluster);
+      int leader = cluster.leaderOf("a");
       Machine machine = cluster.nodes.node(leader % 3 + 1);
       Caller caller = cluster.on(leader % 3 + 1);
       Caller other = cluster.on(leader);
@@ -80,17 +80,44 @@ class SuspendedCallerTest {
     }
   }
 
+  @Test
+  void writeInDoubt_isNotSentAgain_afterManySuspensionsBelowItsDeadline() {
+    try (var cluster = new WaitingCluster(Map.of(LIFE, "1m"))) {
+      int leader = cluster.leaderOf("a");
+      Machine machine = cluster.nodes.node(leader % 3 + 1);
+      Caller caller = cluster.on(leader % 3 + 1);
+      Caller other = cluster.on(leader);
+      cluster.propose(caller, "a set none");
+      var network = cluster.nodes.site.network();
+      var others = Set.of("n" + leader, "n" + ((leader + 1) % 3 + 1));
+      network.add(Network.Fault.cut(others, Set.of(machine.name())));
+      var write = caller.call(it -> it.proposeOnce("a set old", RequestId.forCommand("old")));
+      cluster.nodes.pass(1);
+      assertThat(stateAt(cluster, other)).isEqualTo("old");
+      network.add(Network.Fault.cut(Set.of(machine.name()), others));
+
+      for (int suspension = 0; suspension < 10; suspension++) {
+        caller.process().pause();
+        machine.clock().standStill(true);
+        writeFor(cluster, other, 15);
+        machine.clock().standStill(false);
+        caller.process().resume();
+        cluster.nodes.pass(1);
+      }
+      network.heal();
+      cluster.nodes.pass(40);
+
+      assertThat(stateAt(cluster, other)).isEqualTo("new");
+      assertThat(write.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
+    }
+  }
+
   /** Writes without ids, because a new id would keep the ids beside it for longer. */
   private static void writeFor(WaitingCluster cluster, Caller at, int seconds) {
     for (int second = 0; second < seconds; second += 5) {
       cluster.nodes.answer(at.call(it -> it.propose("a set new"))).resultOrThrow();
       cluster.nodes.pass(5);
     }
-  }
-
-  private static int leaderOfA(WaitingCluster cluster) {
-    long partition = cluster.nodes.node(1).process().node().partitionFor("a").value();
-    return Integer.parseInt(cluster.nodes.leaders().get((int) partition - 1).substring(1));
   }
 
   private static String stateAt(WaitingCluster cluster, Caller at) {

@@ -118,6 +118,11 @@ final class WaitingCluster implements AutoCloseable {
     return callers.get(nodes.node(node));
   }
 
+  int leaderOf(String key) {
+    long partition = nodes.node(1).process().node().partitionFor(key).value();
+    return Integer.parseInt(nodes.leaders().get((int) partition - 1).substring(1));
+  }
+
   /** Starts a client without a replica. */
   Caller remote() {
     List<String> contacts = nodes.site.machines().stream().map(Machine::rosterEntry).toList();

@@ -13,8 +13,8 @@ public final class HostedCall {
   /** Makes the entry. A node that joins learns the key space only after it has started. */
   final Function<KeySpace, HostedEntry> entry;
 
-  /** Monotonic nanoseconds. */
-  final long deadline;
+  /** Monotonic nanoseconds. Each suspension of the machine brings it forward. */
+  long deadline;
 
   /** The time at which half of the time from its arrival to its deadline has passed. */
   long halfTime;

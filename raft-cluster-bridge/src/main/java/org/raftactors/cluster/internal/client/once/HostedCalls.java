@@ -200,6 +200,12 @@ final class HostedCalls implements Listener<HostedCall> {
             || Declined.isForItsEffects(rejected));
   }
 
+  /** Counts a time that the monotonic clock has missed towards the deadlines. */
+  void suspended(long nanos) {
+    open.keySet().forEach(call -> call.deadline -= nanos);
+    earliestDeadline = Long.MIN_VALUE;
+  }
+
   /** Ends the calls whose deadline has come, and repeats those whose pause is over. */
   void expire(long now) {
     if (earliestDeadline > now) {

@@ -318,12 +318,13 @@ public final class HostedSender {
     long offset = environment.process().currentTimeMillis() - environment.now() / 1_000_000;
     offsetMillis = Math.min(offsetMillis, offset);
     if (!session && offset - offsetMillis >= LEAST_SUSPENSION_MILLIS) {
-      long passed =
-          environment.now() + Math.min(offset - offsetMillis, Integer.MAX_VALUE) * 1_000_000;
+      long missed = Math.min(offset - offsetMillis, Integer.MAX_VALUE) * 1_000_000;
+      long now = environment.now();
       offsetMillis = offset;
-      endHeld(call -> call.deadline <= passed, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+      held.forEach(call -> call.deadline -= missed);
+      endHeld(call -> call.deadline <= now, new HostedEnd.Unanswered(Rejections.NO_ANSWER));
       for (HostedRoute route : routes.values()) {
-        route.calls.expire(passed);
+        route.calls.suspended(missed);
         route.advance();
       }
     }
