@@ -18,15 +18,20 @@ final class HostedMessages {
 
   /**
    * Remoting keeps its queue during a cut, perhaps until the request ids have expired, and
-   * serializes a message only when that leaves the queue. So requests that their client has given
-   * up become one entry that does nothing. A serializer can drop a message only with an error.
+   * serializes a message only when that leaves the queue. So requests that their client or relay
+   * has given up become one entry that does nothing. A serializer can drop a message only with an
+   * error. No client awaits the id 0, so none takes the outcome of that entry for that of a
+   * request.
    */
   static ProposeBatch layoutOf(ProposeHosted hosted) {
     boolean isGivenUp =
         hosted.replyTo() instanceof DivertedRef<?> client && !client.waits().getAsBoolean();
     List<Payload> requests = isGivenUp ? List.of(Payload.of(Envelope.quiet(0))) : hosted.requests();
     return new ProposeBatch(
-        hosted.id(), requests, hosted.replyTo().unsafeUpcast(), hosted.generation());
+        isGivenUp ? 0 : hosted.id(),
+        requests,
+        hosted.replyTo().unsafeUpcast(),
+        hosted.generation());
   }
 
   static BatchResults layoutOf(HostedResult hosted) {

@@ -1,5 +1,6 @@
 package org.raftactors.codec;
 
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
@@ -15,6 +16,8 @@ import org.raftactors.RaftPartition;
  * @param total length of the whole message
  * @param offset of this part in it
  * @param bytes of this part
+ * @param isWanted is not sent. If it is false when the first part leaves the queue of remoting,
+ *     that part becomes a last part, so that the receiver drops the whole message
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record MessagePart(
@@ -24,11 +27,15 @@ public record MessagePart(
     @Nullable ActorRef<Object> recipient,
     int total,
     int offset,
-    byte[] bytes)
+    byte[] bytes,
+    BooleanSupplier isWanted)
     implements RaftPartition.Command {
 
   /** Bytes of a message besides its payload, generously. */
   public static final int ENVELOPE_BYTES = 4096;
+
+  /** For a message that its sender never takes back. */
+  public static final BooleanSupplier ALWAYS = () -> true;
 
   private static final int VERSION = 1;
 
@@ -54,8 +61,9 @@ public record MessagePart(
     out.putText(manifest);
     out.putText(recipient == null ? "" : refs.toText(recipient));
     out.putInt(total);
-    out.putInt(offset);
-    out.putBytes(bytes);
+    boolean isGivenUp = offset == 0 && !isWanted.getAsBoolean();
+    out.putInt(isGivenUp ? total - 1 : offset);
+    out.putBytes(isGivenUp ? new byte[1] : bytes);
     out.putHeaderChecksum();
   }
 
@@ -70,6 +78,6 @@ public record MessagePart(
     byte[] bytes = in.getBytes("part");
     in.checkHeader();
     ActorRef<Object> recipient = reference.isEmpty() ? null : refs.resolve(reference);
-    return new MessagePart(id, serializer, manifest, recipient, total, offset, bytes);
+    return new MessagePart(id, serializer, manifest, recipient, total, offset, bytes, ALWAYS);
   }
 }

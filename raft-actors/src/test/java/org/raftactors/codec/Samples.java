@@ -152,8 +152,8 @@ final class Samples {
 
   static List<Object> parts(ActorRef<Object> recipient) {
     return List.of(
-        new MessagePart(-7, 817265, "m", null, 9, 0, new byte[] {1, 2, 3}),
-        new MessagePart(7, 4, "", recipient, 8 << 20, 4096, new byte[] {-1}));
+        new MessagePart(-7, 817265, "m", null, 9, 0, new byte[] {1, 2, 3}, MessagePart.ALWAYS),
+        new MessagePart(7, 4, "", recipient, 8 << 20, 4096, new byte[] {-1}, MessagePart.ALWAYS));
   }
 
   static List<Object> journal() {

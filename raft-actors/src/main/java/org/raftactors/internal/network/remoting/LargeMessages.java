@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
@@ -23,6 +24,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.codec.PayloadLimit;
@@ -30,6 +32,7 @@ import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.monitoring.LogText;
@@ -84,7 +87,7 @@ public final class LargeMessages implements Extension {
       new StepBound("bytes in a sample of answers", 256 << 10, 1);
 
   /** Time after which a message counts as lost, and its memory as free. */
-  private static final Duration LOST_AFTER = Duration.ofSeconds(20);
+  static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(LargeMessages.class));
   private final ActorSystem<?> system;
@@ -400,12 +403,23 @@ public final class LargeMessages implements Extension {
     byte[] whole = serialization.serialize(message).get();
     long id = process.randomUuid().getLeastSignificantBits();
     int size = (int) Math.min(frameRoom, MAX_PART_BYTES.get());
+    BooleanSupplier isWanted =
+        message instanceof ProposeHosted hosted && hosted.replyTo() instanceof DivertedRef<?> client
+            ? client.waits()
+            : MessagePart.ALWAYS;
     for (int offset = 0; ; offset += size) {
       int end = Math.min(whole.length, offset + size);
       byte[] bytes = Arrays.copyOfRange(whole, offset, end);
       MessagePart part =
           new MessagePart(
-              id, serializer.identifier(), manifest, recipient, whole.length, offset, bytes);
+              id,
+              serializer.identifier(),
+              manifest,
+              recipient,
+              whole.length,
+              offset,
+              bytes,
+              isWanted);
       connections.sends(way, bytes.length);
       if (end == whole.length) {
         return part;

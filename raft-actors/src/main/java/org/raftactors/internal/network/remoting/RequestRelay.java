@@ -28,7 +28,9 @@ import org.raftactors.WakeUp;
 import org.raftactors.WrongGeneration;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.Payload;
+import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.pekko.VirtualPaths;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 
 /**
@@ -74,6 +76,7 @@ public final class RequestRelay {
 
   private final ActorPath deadLetters;
   private final ActorRefResolver resolver;
+  private final ProcessEnvironment process;
   private final LargeMessages large;
   private final VirtualPaths paths;
   private final Targets targets;
@@ -81,6 +84,7 @@ public final class RequestRelay {
   private RequestRelay(ActorSystem<?> system, String name, Targets targets) {
     this.deadLetters = system.classicSystem().deadLetters().path();
     this.resolver = ActorRefResolver.get(system);
+    this.process = ProcessEnvironment.of(system);
     this.large = LargeMessages.get(system);
     this.targets = targets;
     this.paths = new VirtualPaths(system, name, this::receive);
@@ -109,7 +113,8 @@ public final class RequestRelay {
       }
     } else if (request instanceof ProposeHosted batch) {
       List<Payload> all = batch.requests();
-      var passed = new ProposeHosted(batch.id(), all, back(batch.replyTo()), batch.generation());
+      var passed =
+          new ProposeHosted(batch.id(), all, briefly(back(batch.replyTo())), batch.generation());
       if (!offer(to, passed, all)) {
         reject(batch.replyTo(), all, (first, some) -> new HostedResult(batch.id(), first, some));
       }
@@ -147,6 +152,15 @@ public final class RequestRelay {
   private <T> ActorRef<T> back(ActorRef<?> client) {
     byte[] address = resolver.toSerializationFormat(client).getBytes(StandardCharsets.UTF_8);
     return paths.at(List.of(Base64.getUrlEncoder().withoutPadding().encodeToString(address)));
+  }
+
+  /**
+   * Gives a hosted request up if it waits long in the queue of remoting, because its id may expire
+   * meanwhile. A client that still waits sends another copy.
+   */
+  private <T> ActorRef<T> briefly(ActorRef<T> back) {
+    long end = process.nanoTime() + LargeMessages.LOST_AFTER.toNanos();
+    return new DivertedRef<>(back, back::tell, () -> process.nanoTime() - end < 0);
   }
 
   private void passBack(String encoded, Object answer) {

@@ -13,7 +13,8 @@ class ReassemblyTest {
 
   /** One byte of a message of three. */
   private static MessagePart part(int id, int offset) {
-    return new MessagePart(id, 0, "", null, 3, offset, new byte[] {(byte) (10 * id + offset)});
+    return new MessagePart(
+        id, 0, "", null, 3, offset, new byte[] {(byte) (10 * id + offset)}, MessagePart.ALWAYS);
   }
 
   private void addIncomplete(MessagePart... parts) {
@@ -44,7 +45,8 @@ class ReassemblyTest {
   @Test
   void impossibleParts_areRefused() {
     assertThatThrownBy(() -> part(1, 3)).hasMessageContaining("part of 1 at 3");
-    assertThatThrownBy(() -> new MessagePart(1, 0, "", null, 17 << 20, 0, new byte[1]))
+    assertThatThrownBy(
+            () -> new MessagePart(1, 0, "", null, 17 << 20, 0, new byte[1], MessagePart.ALWAYS))
         .hasMessageContaining("no message of");
   }
 }

@@ -2,45 +2,109 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
+import org.raftactors.ProposeHosted;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
-import org.raftactors.cluster.nodesim.network.Endpoint;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.codec.MessagePart;
 
 /** Remoting keeps its queue during a cut, and that cut may outlast the request ids. */
 @Tag("long")
 class QueuedWritesTest {
 
+  private static final String LIFE = "raft-actors.node.client.exactly-once.id-time-to-live";
+  private static final String CLIENT = "10.2.0.1";
+  private static final RequestId ID = RequestId.forCommand("old");
+
+  private final WaitingCluster cluster = new WaitingCluster(Map.of(LIFE, "1m"));
+  private final Caller caller = cluster.remote();
+  private final String leader = "n" + cluster.leaderOf("a");
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300_000})
+  void writeThatHasEnded_isNotAppliedAgain_whenRemotingSendsItsQueue(int padding) {
+    cluster.propose(caller, "a set none");
+
+    assertAppliedOnce(padding, queue(CLIENT::equals, message -> true));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300_000})
+  void writeThatHasEnded_isNotAppliedAgain_whenARelaySendsItsQueue(int padding) {
+    assertAppliedOnce(padding, queueAtTheRelays());
+  }
+
   @Test
-  void writeThatHasEnded_isNotAppliedAgain_whenRemotingSendsItsQueue() {
-    String life = "raft-actors.node.client.exactly-once.id-time-to-live";
-    try (var cluster = new WaitingCluster(Map.of(life, "1m"))) {
-      Caller caller = cluster.remote();
-      Caller other = cluster.on(1);
-      cluster.propose(caller, "a set none");
-      Endpoint endpoint =
-          cluster.nodes.site.network().endpoints().stream()
-              .filter(each -> each.process().equals(caller.process()))
-              .findFirst()
-              .orElseThrow();
-      Runnable endOfTheCut = endpoint.queueMessages();
-      RequestId id = RequestId.forCommand("old");
-      var write = caller.call(it -> it.proposeOnce("a", "a set old", id));
-      cluster.nodes.pass(31);
-      assertThat(write.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
-      cluster.nodes.answer(other.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
-      cluster.propose(other, "a set new");
-      cluster.nodes.pass(900);
+  void awaitedWrite_getsItsOwnResult_afterARelayHasDroppedItsCopies() {
+    Runnable endOfTheCut = queueAtTheRelays();
+    var write = caller.call(it -> it.proposeOnce("a", "a set old", ID, Duration.ofMinutes(2)));
+    cluster.nodes.pass(1);
+    Runnable laterCopies = queue(CLIENT::equals, ProposeHosted.class::isInstance);
+    cluster.nodes.pass(25);
 
-      endOfTheCut.run();
-      cluster.nodes.pass(10);
+    endOfTheCut.run();
+    cluster.nodes.pass(2);
 
-      var read = caller.call(it -> it.read("a", "a", ReadLevel.LINEARIZABLE));
-      assertThat(cluster.nodes.answer(read).resultOrThrow()).isEqualTo("new");
-    }
+    assertThat(write).isNotDone();
+    laterCopies.run();
+    assertThat(cluster.nodes.answer(write).resultOrThrow()).isEqualTo("done");
+    assertThat(state()).isEqualTo("old");
+  }
+
+  private void assertAppliedOnce(int padding, Runnable endOfTheCut) {
+    Caller other = cluster.on(cluster.leaderOf("a"));
+    String command = "a set old " + "x".repeat(padding);
+    var write = caller.call(it -> it.proposeOnce("a", command, ID));
+    cluster.nodes.pass(31);
+    assertThat(write.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
+    cluster.nodes.answer(other.call(it -> it.proposeOnce(command, ID))).resultOrThrow();
+    cluster.propose(other, "a set new");
+    cluster.nodes.pass(900);
+
+    endOfTheCut.run();
+    cluster.nodes.pass(10);
+
+    assertThat(state()).isEqualTo("new");
+    cluster.propose(caller, "a set later " + "x".repeat(padding));
+  }
+
+  private Runnable queueAtTheRelays() {
+    cluster.nodes.site.network().add(Network.Fault.cut(Set.of(CLIENT), Set.of(leader)));
+    cluster.nodes.pass(5);
+    cluster.propose(caller, "a set none");
+    return queue(
+        machine -> !machine.equals(CLIENT) && !machine.equals(leader),
+        message -> message instanceof ProposeHosted || message instanceof MessagePart);
+  }
+
+  private Runnable queue(Predicate<String> machines, Predicate<Object> messages) {
+    List<Runnable> ends =
+        cluster.nodes.site.network().endpoints().stream()
+            .filter(each -> machines.test(each.machine()))
+            .map(each -> each.queueMessages(messages))
+            .toList();
+    return () -> ends.forEach(Runnable::run);
+  }
+
+  private String state() {
+    var read = caller.call(it -> it.read("a", "a", ReadLevel.LINEARIZABLE));
+    return cluster.nodes.answer(read).resultOrThrow();
   }
 }

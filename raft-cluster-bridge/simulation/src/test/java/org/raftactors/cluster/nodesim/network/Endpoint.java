@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelectionMessage;
@@ -74,7 +75,8 @@ public final class Endpoint implements Remoting {
 
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
-  private @Nullable List<Runnable> queued;
+  private final List<Runnable> queued = new ArrayList<>();
+  private Predicate<Object> isQueued = message -> false;
   private long endedAt = Long.MAX_VALUE;
   private long frameBytes;
   private int longestQueue;
@@ -209,21 +211,21 @@ public final class Endpoint implements Remoting {
   }
 
   /**
-   * Keeps all further messages of remoting, and returns the code that sends them. Artery does so
+   * Keeps some further messages of remoting, and returns the code that sends them. Artery does so
    * while it cannot connect, and serializes a message only when that leaves its queue.
    */
-  public Runnable queueMessages() {
-    List<Runnable> sends = new ArrayList<>();
-    queued = sends;
+  public Runnable queueMessages(Predicate<Object> which) {
+    isQueued = which;
     return () -> {
-      queued = null;
-      sends.forEach(process::execute);
+      isQueued = message -> false;
+      queued.forEach(process::execute);
+      queued.clear();
     };
   }
 
   @Override
   public void send(ActorPath recipient, Object message, @Nullable ActorRef sender) {
-    if (queued != null) {
+    if (isQueued.test(message)) {
       queued.add(() -> send(recipient, message, sender));
       return;
     }
