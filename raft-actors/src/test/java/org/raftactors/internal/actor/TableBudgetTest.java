@@ -179,10 +179,14 @@ class TableBudgetTest {
     skippedMillis.addAndGet(millis);
   }
 
-  /** Moves both clocks, and returns when the entry that this causes is applied. */
+  /**
+   * Moves both clocks, and returns when the entry that this causes is applied. The replica takes
+   * that leap for a pause, after which it waits for one step.
+   */
   private void awaitEntryAfter(long millis) {
     long committed = status().commitIndex();
     skip(millis);
+    skip(HostedTable.MAX_STEP_MILLIS);
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(TestPartition.CEILING)

@@ -119,7 +119,7 @@ public final class HostedWork {
     } else if (message instanceof ShellMessage.Known known) {
       intake.lookedUp(known, now);
     } else if (message instanceof ShellMessage.QuietTick) {
-      quiet.ticked();
+      quiet.ticked(now);
     } else {
       return false;
     }

@@ -45,6 +45,7 @@ final class QuietTime {
   private static final long LOOK_MILLIS = 60_000;
 
   private static final long LONGEST_WAIT_MILLIS = 3_600_000;
+  private static final long LATE_MILLIS = 1_000;
 
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
@@ -56,6 +57,7 @@ final class QuietTime {
   // These times are monotonic milliseconds.
   private long timerAt = NEVER;
   private long quietSince;
+  private long notBefore;
 
   /** True if the log has records, so that all its replicas read quiet entries, too. */
   private boolean holdsIdRows;
@@ -88,13 +90,15 @@ final class QuietTime {
     if (core.lastProposedIndex() != lastIndex) {
       lastIndex = core.lastProposedIndex();
       quietSince = millis;
+      notBefore = millis;
     }
     if (timerAt <= millis) {
-      ticked();
+      ticked(now);
     } else if (timerAt <= millis + STEP_MILLIS) {
       return; // the timer comes soon enough
     }
-    long wait = quietNeeded(table.expiry(), now) - (millis - quietSince);
+    long wait =
+        Math.max(quietNeeded(table.expiry(), now) - (millis - quietSince), notBefore - millis);
     if (wait <= 0) {
       propose(millis - quietSince, now);
       wait = STEP_MILLIS;
@@ -142,14 +146,24 @@ final class QuietTime {
     }
   }
 
-  void ticked() {
+  /**
+   * A late timer shows that the process was paused. Retries that were sent in time may still wait
+   * in its sockets, and must find their ids. So they get one step in which to arrive.
+   */
+  void ticked(long now) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(now);
+    notBefore = timerAt < millis - LATE_MILLIS ? millis + STEP_MILLIS : notBefore;
+    cancelTimer();
+  }
+
+  private void cancelTimer() {
     timer.cancel();
     timerAt = NEVER;
   }
 
   void stop() {
     if (lastIndex >= 0) {
-      ticked();
+      cancelTimer();
       lastIndex = -1;
     }
   }
