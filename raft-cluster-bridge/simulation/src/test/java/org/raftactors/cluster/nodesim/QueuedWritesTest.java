@@ -52,6 +52,21 @@ class QueuedWritesTest {
   }
 
   @Test
+  void writeThatHasEnded_isNotAppliedAgain_afterAPauseOfItsRelay() {
+    Caller relay = cluster.on((cluster.leaderOf("a") + 1) % 3 + 1);
+    cutFromTheLeader();
+    relay.process().pause();
+    cluster.nodes.answer(caller.call(it -> it.proposeOnce("a", "a set old", ID))).resultOrThrow();
+    cluster.nodes.answer(caller.call(it -> it.propose("a", "a set new"))).resultOrThrow();
+    cluster.nodes.pass(1000);
+
+    relay.process().resume();
+    cluster.nodes.pass(20);
+
+    assertThat(state()).isEqualTo("new");
+  }
+
+  @Test
   void awaitedWrite_getsItsOwnResult_afterARelayHasDroppedItsCopies() {
     Runnable endOfTheCut = queueAtTheRelays();
     var write = caller.call(it -> it.proposeOnce("a", "a set old", ID, Duration.ofMinutes(2)));
@@ -85,10 +100,14 @@ class QueuedWritesTest {
     cluster.propose(caller, "a set later " + "x".repeat(padding));
   }
 
-  private Runnable queueAtTheRelays() {
+  private void cutFromTheLeader() {
     cluster.nodes.site.network().add(Network.Fault.cut(Set.of(CLIENT), Set.of(leader)));
     cluster.nodes.pass(5);
     cluster.propose(caller, "a set none");
+  }
+
+  private Runnable queueAtTheRelays() {
+    cutFromTheLeader();
     return queue(
         machine -> !machine.equals(CLIENT) && !machine.equals(leader),
         message -> message instanceof ProposeHosted || message instanceof MessagePart);

@@ -220,7 +220,8 @@ public final class Addresses {
 
   /**
    * Lets clients use this node as a relay. Only good connections are used, so that requests do not
-   * pile up for a node that is slow or gone.
+   * pile up for a node that is slow or gone. Requests that have waited in a socket during a long
+   * standstill are dropped, because their ids may have expired.
    */
   public void openRelay(NodeRecord cluster, NodeId self, NodeState state) {
     RequestRelay.open(
@@ -229,6 +230,7 @@ public final class Addresses {
         (node, replica) ->
             Optional.ofNullable(state.map().named(node))
                 .filter(any -> state.presence().connections().own().contains(node))
+                .filter(any -> !state.standstill().mayHaveOldMessages())
                 .map(target -> service(target, NODE + "/" + replica)));
   }
 

@@ -13,6 +13,11 @@ public final class Standstill {
 
   private record Seen(long nanos, long millis) {}
 
+  /** Well below the shortest life of a request id. */
+  private static final long LONG_MILLIS = 20_000;
+
+  private static final long DRAINING_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final LongSupplier nanos;
   private final LongSupplier millis;
   private volatile long limitMillis = Long.MAX_VALUE;
@@ -22,11 +27,13 @@ public final class Standstill {
   private volatile long count;
 
   private volatile long ruledOut;
+  private volatile long drainsUntil;
 
   Standstill(LongSupplier nanos, LongSupplier millis) {
     this.nanos = nanos;
     this.millis = millis;
     this.last = seen();
+    this.drainsUntil = last.nanos();
   }
 
   private Seen seen() {
@@ -44,6 +51,11 @@ public final class Standstill {
     return count() == ruledOut;
   }
 
+  /** Tells whether the sockets may still hold messages from before a long standstill. */
+  boolean mayHaveOldMessages() {
+    return count() > 0 && nanos.getAsLong() - drainsUntil < 0;
+  }
+
   /** Looks at the clocks, and returns the number of standstills so far. */
   public long count() {
     Seen before = last;
@@ -51,6 +63,9 @@ public final class Standstill {
     long wall = millis.getAsLong();
     long passed = Math.max((now - before.nanos()) / 1_000_000, wall - before.millis());
     if (passed > limitMillis) {
+      if (passed >= LONG_MILLIS) {
+        drainsUntil = now + DRAINING_NANOS;
+      }
       return isFirstToNotice(before) ? count : count();
     }
     if (passed != 0) {
