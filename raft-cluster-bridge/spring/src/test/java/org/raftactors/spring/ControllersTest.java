@@ -163,7 +163,7 @@ class ControllersTest {
   }
 
   @Test
-  void failedWrite_getsItsStatus_insideAResponseEntity() {
+  void failedWrite_getsItsStatus_inAResponseEntity() {
     var failed = Tally.send(context, "/wrapped", add("throws", 0), ID, "1").join();
     assertThat(failed.statusCode()).isEqualTo(503);
     assertThat(failed.headers().firstValue("Location")).isEmpty();

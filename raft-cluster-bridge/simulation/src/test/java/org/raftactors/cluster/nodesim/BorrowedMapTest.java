@@ -135,7 +135,7 @@ class BorrowedMapTest {
   }
 
   @Test
-  void change_isRefusedForTheOldMap_andNotForLackOfALeader() {
+  void refusal_namesTheOldMap_whenTheMapIsBorrowed() {
     ClusterChange outcome = cluster.ask(cluster.node(1), at -> at.cluster().data().put("a", "b"));
 
     assertThat(outcome).isInstanceOf(ClusterChange.Refused.class).asString().contains("map lags");

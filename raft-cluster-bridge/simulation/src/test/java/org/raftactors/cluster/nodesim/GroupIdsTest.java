@@ -61,7 +61,7 @@ class GroupIdsTest {
         .install(
             process -> {
               var system = process.system();
-              var codecs = Ledger.CODECS.withKeys(command -> command.split(" ")[0], key -> key);
+              var codecs = Ledger.CODECS.withKeys(command -> command.split(" ", -1)[0], key -> key);
               var factory =
                   StateStore.get(system).recording(new DiskLedger(null, Ledger.UNOBSERVED, false));
               var group = RaftGroup.of(system, "ledger", 1, RaftApplication.of(codecs, factory));

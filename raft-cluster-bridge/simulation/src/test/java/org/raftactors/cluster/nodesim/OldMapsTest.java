@@ -69,7 +69,7 @@ class OldMapsTest {
   }
 
   @Test
-  void backup_getsAPartition_thatItsOnlyNodeRunsByABorrowedMap(@TempDir Path scratch)
+  void backup_getsAPartition_whenItsOnlyNodeHasABorrowedMap(@TempDir Path scratch)
       throws IOException {
     Machine holder = createAlone();
     String journal = holder.process().clusterId() + "|0|1";
