@@ -53,7 +53,7 @@ class EnduranceScriptTest {
   }
 
   @Test
-  void script_goesOnWithTheFailedStep_andKeepsTheFailureInItsSummary() throws Exception {
+  void script_goesOnAndReportsTheFailure_afterAFailedStep() throws Exception {
     write("before-run", "rm before-run; exit 3");
     Ended failed = endurance("");
     assertThat(failed.status()).isOne();
@@ -73,7 +73,7 @@ class EnduranceScriptTest {
   }
 
   @Test
-  void build_ends_onlyWhenALibraryOrADependencyChanges() throws Exception {
+  void build_endsOnly_whenALibraryOrADependencyChanges() throws Exception {
     assertThat(endurance("gate").output()).contains("1 have passed");
 
     write("raft-actors/src/test/java/CoreTest.java", "a test");
