@@ -303,6 +303,8 @@ public final class Peers {
     boolean linked =
         byLink && link.sendPromptly(new PeerMessage(group, self, to, null, own, message, level));
     if (!linked || (heartbeat && isProofDue(peer, link, now))) {
+      // Without this, a new leader would find an idle link silent only after its election.
+      link.check();
       tell(
           peer.stable == null ? peer.direct : peer.stable,
           new PeerMessage(group, self, to, selfDirect, own, message, level));

@@ -195,6 +195,14 @@ final class OutboundLink implements ReplicaLinks.Link {
         && send(connection, PeerFrames.encode(message));
   }
 
+  @Override
+  public void check() {
+    Connection connection = open;
+    if (connection != null) {
+      connection.used = true;
+    }
+  }
+
   /** See {@link ReplicaLinks#carrier}. */
   ReplicaLinks.@Nullable Carrier carrier(String node) {
     Connection connection = openConnection();

@@ -32,6 +32,9 @@ public interface ReplicaLinks {
      */
     boolean sendPromptly(PeerMessage message);
 
+    /** Checks an open link as if it had been used, so that it closes soon if it is silent. */
+    default void check() {}
+
     /**
      * Something has come from that actor system by remoting.
      *

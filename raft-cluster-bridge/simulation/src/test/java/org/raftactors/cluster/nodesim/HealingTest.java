@@ -55,6 +55,30 @@ class HealingTest {
   }
 
   @Test
+  @Tag("long")
+  void newLeader_commitsAtOnce_afterAFirewallHasForgottenItsIdleLinks() {
+    Map<String, Object> settings = Map.of(Network.TCP, true, "raft-actors.node.partitions", 1);
+    try (SteeredCluster cluster = new SteeredCluster(3, settings).start()) {
+      for (String leader : List.of("n2", "n3", "n1")) {
+        var unused = cluster.transfer(1, 1, leader);
+        cluster.pass(2);
+      }
+      cluster.site.network().forget(Set.of("n1", "n2", "n3"), Set.of("n1", "n2", "n3"));
+      cluster.node(1).kill();
+      long begun = cluster.world.now();
+
+      boolean isServed = false;
+      for (int attempt = 0; attempt < 20 && !isServed; attempt++) {
+        isServed = cluster.answer(cluster.clients.writeAndRead(cluster.node(2).process(), "k0"));
+      }
+
+      assertThat(isServed).isTrue();
+      // Remoting needs about 4 s. A link that is found silent only afterwards would add 2 s.
+      assertThat(Duration.ofNanos(cluster.world.now() - begun)).isLessThan(Duration.ofSeconds(5));
+    }
+  }
+
+  @Test
   @Tag("release")
   @Tag("planted")
   void judge_findsTheMissingReset() throws Exception {

@@ -213,6 +213,13 @@ public final class SimulatedLinks implements ReplicaLinks {
     }
 
     @Override
+    public void check() {
+      if (open != null && open.isSilent()) {
+        var unused = isOpen();
+      }
+    }
+
+    @Override
     public void remotingHeard(long now) {
       remotingHeardAt = now;
     }
