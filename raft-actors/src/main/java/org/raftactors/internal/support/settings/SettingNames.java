@@ -146,10 +146,10 @@ public final class SettingNames {
     return OWN_DEFAULTS.withFallback(oursIn(ConfigFactory.defaultReferenceUnresolved()));
   }
 
-  /** The defaults of any library may refer to system properties, which are no defaults of ours. */
+  /** System properties complete or replace the defaults of other libraries, but never ours. */
   private static Config oursIn(Config defaults) {
     Config properties = ConfigFactory.systemProperties().withoutPath(ROOT);
-    return defaults.withFallback(properties).resolve().withOnlyPath(ROOT);
+    return properties.withFallback(defaults).resolve().withOnlyPath(ROOT);
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {

@@ -84,6 +84,7 @@ class SettingNamesTest {
   @ValueSource(
       strings = {
         "reports.directory = ${java.io.tmpdir}/reports",
+        "user.dir = ${REPLACED_BY_A_SYSTEM_PROPERTY}",
         "raft-actors.mine.directory = ${java.io.tmpdir}/mine",
         "raft-actors.mine = ${raft-actors.tails} { a = 1 }, raft-actors.mine.a = 2"
       })
