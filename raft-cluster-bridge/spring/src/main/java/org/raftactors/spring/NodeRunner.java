@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -130,11 +131,25 @@ final class NodeRunner implements SmartLifecycle, ApplicationRunner, Ordered {
   public void stop() {
     checks.shutdown();
     if (HostCluster.hasRole(system.settings().config())) {
-      system.terminate(); // The coordinated shutdown stops a guest after its shards have moved.
-      terminated.join();
+      terminateSystem(); // The coordinated shutdown stops a guest after its shards have moved.
     } else if (!terminated.isDone()) {
       CompletableFuture.anyOf(node.stop().toCompletableFuture(), terminated).join();
     }
+  }
+
+  /**
+   * Waits for all actors, but not for the application's callbacks at termination, which may wait
+   * for this context. Pekko runs the newest callback first.
+   */
+  private void terminateSystem() {
+    var ended = new CompletableFuture<Boolean>();
+    try {
+      system.classicSystem().registerOnTermination((Runnable) () -> ended.complete(true));
+    } catch (RejectedExecutionException alreadyEnded) {
+      return;
+    }
+    system.terminate();
+    ended.join();
   }
 
   @Override

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
@@ -97,6 +98,13 @@ class LifeCycleTest {
     NamedApplication<Add, String, Sum> points(StateStore store) {
       var machine = store.recording(new Tally.Machine());
       return NamedApplication.of("points", 1, RaftApplication.of(Tally.CODECS, machine));
+    }
+  }
+
+  static final class OwnSystem {
+    @Bean(destroyMethod = "terminate")
+    ActorSystem<Void> system(RaftSettings settings) {
+      return ActorSystem.create(Behaviors.empty(), "own", settings.config());
     }
   }
 
@@ -210,15 +218,7 @@ class LifeCycleTest {
   @Test
   @SuppressWarnings("unchecked")
   void guest_serves_whileItsShardsMove() {
-    var context =
-        start(
-            Map.of(
-                "raft-actors.node.form-cluster",
-                false,
-                "pekko.cluster.roles",
-                "raft-node",
-                "pekko.cluster.seed-nodes",
-                "pekko://application@127.0.0.1:${" + PORT + "}"));
+    var context = start(guestOf("application"));
     RaftClient<Add, String, Sum> client = context.getBean(RaftClient.class);
     var last = new CompletableFuture<ProposalResult<Sum>>();
     CoordinatedShutdown.get(context.getBean(ActorSystem.class))
@@ -234,6 +234,30 @@ class LifeCycleTest {
     context.close();
 
     assertThat(last).isCompletedWithValueMatching(ProposalResult.Committed.class::isInstance);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void guestsContext_closes_withACallbackThatClosesIt(boolean springBegins) {
+    var context = start(guestOf("own"), OwnSystem.class);
+    contexts.remove(context); // A second close would wait for a first one that hangs.
+    ActorSystem<?> system = context.getBean(ActorSystem.class);
+    system.classicSystem().registerOnTermination((Runnable) context::close);
+
+    var unused = CompletableFuture.runAsync(springBegins ? context::close : system::terminate);
+
+    await().atMost(PATIENCE).until(() -> system.getWhenTerminated().toCompletableFuture().isDone());
+    assertThat(context.isActive()).isFalse();
+  }
+
+  private static Map<String, Object> guestOf(String system) {
+    return Map.of(
+        "raft-actors.node.form-cluster",
+        false,
+        "pekko.cluster.roles",
+        "raft-node",
+        "pekko.cluster.seed-nodes",
+        "pekko://" + system + "@127.0.0.1:${" + PORT + "}");
   }
 
   @SuppressWarnings("unchecked")
