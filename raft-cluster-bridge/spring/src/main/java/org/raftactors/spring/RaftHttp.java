@@ -2,6 +2,7 @@ package org.raftactors.spring;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -13,6 +14,9 @@ import org.raftactors.cluster.WebRequest;
  * Answers the current request of Spring MVC through a client. A controller returns the stages of
  * these methods, and {@link WebCallers} describes their statuses, deadlines and limits.
  *
+ * <p>A request gets a 2xx status only if all writes that it has begun here are committed. If its
+ * controller claims success earlier or regardless, the caller gets 500.
+ *
  * <p>The methods find the request by their thread. In a later stage, use the result of {@link
  * #forRequest}. Functions and conditions run on the client's threads, and must not block.
  *
@@ -23,7 +27,7 @@ import org.raftactors.cluster.WebRequest;
 public final class RaftHttp<C, Q, R> {
 
   private final WebCallers<C, Q, R> callers;
-  private final Supplier<WebRequest> request;
+  private final Supplier<Requests.Current> request;
 
   /**
    * Makes a further bean, as for a named application. The main application already has one.
@@ -34,14 +38,14 @@ public final class RaftHttp<C, Q, R> {
     this(callers, () -> Requests.current());
   }
 
-  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<WebRequest> request) {
+  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<Requests.Current> request) {
     this.callers = callers;
     this.request = request;
   }
 
   /** {@return an instance that answers the current request from any thread} */
   public RaftHttp<C, Q, R> forRequest() {
-    WebRequest current = request.get();
+    Requests.Current current = request.get();
     return new RaftHttp<>(callers, () -> current);
   }
 
@@ -53,8 +57,8 @@ public final class RaftHttp<C, Q, R> {
    * @return an instance that answers the current request from any thread
    */
   public RaftHttp<C, Q, R> withIdContent(String text) {
-    WebRequest current = request.get().withIdContent(text);
-    return new RaftHttp<>(callers, () -> current);
+    request.get().web().withIdContent(text);
+    return forRequest();
   }
 
   /**
@@ -75,7 +79,7 @@ public final class RaftHttp<C, Q, R> {
    * @return the reply
    */
   public CompletionStage<WebReply> write(C command, Function<? super R, WebReply> ofResult) {
-    return callers.write(request.get(), command, ofResult);
+    return callers.write(request.get().web(), command, counted(ofResult));
   }
 
   /**
@@ -87,7 +91,7 @@ public final class RaftHttp<C, Q, R> {
    */
   public CompletionStage<WebReply> writeRepeatable(
       C command, Function<? super R, WebReply> ofResult) {
-    return callers.writeRepeatable(request.get(), command, ofResult);
+    return callers.writeRepeatable(request.get().web(), command, counted(ofResult));
   }
 
   /**
@@ -108,7 +112,7 @@ public final class RaftHttp<C, Q, R> {
    * @return the reply
    */
   public CompletionStage<WebReply> read(Q query, Function<? super R, WebReply> ofResult) {
-    return callers.read(request.get(), query, ofResult);
+    return callers.read(request.get().web(), query, ofResult);
   }
 
   /**
@@ -126,7 +130,17 @@ public final class RaftHttp<C, Q, R> {
       Predicate<? super R> condition,
       Duration longest,
       Function<? super R, WebReply> ofResult) {
-    return callers.readWhen(request.get(), query, condition, longest, ofResult);
+    return callers.readWhen(request.get().web(), query, condition, longest, ofResult);
+  }
+
+  /** Tells the {@link SuccessGuard} of a write. Only a committed one reaches the function. */
+  private Function<R, WebReply> counted(Function<? super R, WebReply> ofResult) {
+    AtomicInteger uncommitted = request.get().uncommitted();
+    uncommitted.incrementAndGet();
+    return result -> {
+      uncommitted.decrementAndGet();
+      return ofResult.apply(result);
+    };
   }
 
   void endWaits() {

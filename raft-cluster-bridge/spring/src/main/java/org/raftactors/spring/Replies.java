@@ -14,6 +14,7 @@ import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.WebReply;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedMethod;
+import org.springframework.http.HttpEntity;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.context.request.NativeWebRequest;
@@ -41,7 +42,7 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
   @Override
   public boolean supportsReturnType(MethodParameter type) {
     return isOutcome(type.getParameterType())
-        || ResponseEntity.class.isAssignableFrom(type.getParameterType());
+        || HttpEntity.class.isAssignableFrom(type.getParameterType());
   }
 
   private static boolean isOutcome(Class<?> returned) {
@@ -53,7 +54,7 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
   /** Only this answer puts a handler before Spring's own, which would send any value with 200. */
   @Override
   public boolean isAsyncReturnValue(@Nullable Object value, MethodParameter type) {
-    Object outcome = value instanceof ResponseEntity<?> wrapper ? wrapper.getBody() : value;
+    Object outcome = value instanceof HttpEntity<?> wrapper ? wrapper.getBody() : value;
     return outcome != null && isOutcome(outcome.getClass());
   }
 
@@ -64,8 +65,8 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
       ModelAndViewContainer container,
       NativeWebRequest request)
       throws Exception {
-    ResponseEntity<?> wrapper =
-        returned instanceof ResponseEntity<?> own ? own : ResponseEntity.ok(returned);
+    HttpEntity<?> wrapper =
+        returned instanceof HttpEntity<?> own ? own : ResponseEntity.ok(returned);
     Object value = wrapper.getBody();
     WebReply reply;
     if (value instanceof ProposalResult<?> write) {
@@ -75,9 +76,8 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     } else {
       reply = (WebReply) Objects.requireNonNull(value, "the controller has returned no reply");
     }
-    var entity =
-        ResponseEntity.status(
-            reply.status() == 200 ? wrapper.getStatusCode().value() : reply.status());
+    int chosen = wrapper instanceof ResponseEntity<?> own ? own.getStatusCode().value() : 200;
+    var entity = ResponseEntity.status(reply.status() == 200 ? chosen : reply.status());
     reply.headers().forEach(entity::header);
     // With a type, Spring does not negotiate, and so never answers an applied write with 406.
     if (reply.headers().keySet().stream().noneMatch("Content-Type"::equalsIgnoreCase)) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
 import org.springframework.beans.factory.BeanFactory;
@@ -31,6 +32,9 @@ final class Requests {
   static final String ID = "Idempotency-Key";
   static final String BODY = Requests.class.getName() + ".body";
   static final String REQUEST = Requests.class.getName() + ".request";
+
+  /** A request, and the number of its writes that are not known to be committed. */
+  record Current(WebRequest web, AtomicInteger uncommitted) {}
 
   /** Ends a request before anything is proposed. */
   static final class Refusal extends RuntimeException {
@@ -52,14 +56,14 @@ final class Requests {
         : null;
   }
 
-  static WebRequest current() {
+  static Current current() {
     HttpServletRequest servlet = servlet();
     if (servlet == null) {
       throw new IllegalStateException(
           "This thread has no request of Spring MVC. Call RaftHttp.forRequest() in the controller's"
               + " method and use its result in later stages, or use the RaftClient");
     }
-    if (servlet.getAttribute(REQUEST) instanceof WebRequest known) {
+    if (servlet.getAttribute(REQUEST) instanceof Current known) {
       return known;
     }
     var context = RequestContextUtils.findWebApplicationContext(servlet);
@@ -85,7 +89,8 @@ final class Requests {
             Objects.requireNonNullElse(servlet.getQueryString(), ""),
             servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context),
             headers::get);
-    servlet.setAttribute(REQUEST, request);
+    var current = new Current(request, new AtomicInteger());
+    servlet.setAttribute(REQUEST, current);
     WebAsyncUtils.getAsyncManager(servlet)
         .registerDeferredResultInterceptor(
             REQUEST,
@@ -95,7 +100,7 @@ final class Requests {
                 request.abandon();
               }
             });
-    return request;
+    return current;
   }
 
   /** Returns the body as it was sent, or the fields of a form. It is never incomplete. */

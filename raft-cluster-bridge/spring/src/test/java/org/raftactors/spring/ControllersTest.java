@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 
@@ -174,6 +175,43 @@ class ControllersTest {
     assertThat(done.statusCode() + " " + done.body()).isEqualTo("201 {\"sum\":1}");
     assertThat(done.headers().firstValue("Location")).contains("/x");
     assertThat(answer("/wrapped/bare", add("wrapped", 1))).isEqualTo("200 {\"sum\":2}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "stage",
+        "void",
+        "joined",
+        "later",
+        "body",
+        "read",
+        "writer",
+        "flushed",
+        "function",
+        "async"
+      })
+  void failedWrite_gets500_ifItsControllerClaimsSuccess(String route) {
+    assertThat(answer("/careless/" + route + "?by=0", "", ID, "failed")).startsWith("500 ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"joined", "later", "body", "read", "writer", "flushed", "function", "async"})
+  void committedWrite_getsTheControllersStatus(String route) {
+    assertThat(answer("/careless/" + route + "?by=1", "", ID, "committed")).startsWith("20");
+  }
+
+  @Test
+  void declinedWrite_leavesTheStatusToALaterStep() {
+    assertThat(answer("/second-choice", "", ID, "1")).isEqualTo("200 {\"sum\":1}");
+  }
+
+  @Test
+  void reply_keepsItsStatus_inAnHttpEntity() {
+    assertThat(answer("/careless/entity?by=0", "", ID, "1")).startsWith("503 ");
+    assertThat(answer("/careless/entity?by=-1", "", ID, "2")).isEqualTo("409 {\"sum\":-1}");
+    assertThat(answer("/careless/entity?by=2", "", ID, "3")).isEqualTo("200 {\"sum\":1}");
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.raftactors.spring;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -32,20 +33,27 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.HttpEntity;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /** The application of the tests, which compiles with both versions of Spring Boot. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({Tally.Routes.class, Tally.OtherRoutes.class})
+@Import({Tally.Routes.class, Tally.OtherRoutes.class, Tally.CarelessRoutes.class})
 class Tally {
 
   record Add(String name, int by) {}
@@ -93,6 +101,83 @@ class Tally {
   @Bean
   RaftApplication<Add, String, Sum> application(StateStore store) {
     return RaftApplication.of(CODECS, store.recording(new Machine()));
+  }
+
+  @Bean
+  RouterFunction<ServerResponse> functions(RaftHttp<Add, String, Sum> raft) {
+    return RouterFunctions.route()
+        .POST("/careless/function", it -> ServerResponse.ok().body(raft.write(addOf(it))))
+        .POST(
+            "/careless/async",
+            it ->
+                ServerResponse.async(
+                    raft.write(addOf(it))
+                        .thenApply(any -> ServerResponse.ok().build())
+                        .toCompletableFuture()))
+        .build();
+  }
+
+  private static Add addOf(ServerRequest request) {
+    return new Add(request.path(), Integer.parseInt(request.param("by").orElseThrow()));
+  }
+
+  /** Each method chooses a status of success without a look at the reply. */
+  @RestController
+  @RequestMapping("/careless")
+  record CarelessRoutes(RaftHttp<Add, String, Sum> raft) {
+    private CompletionStage<WebReply> write(String name, int by) {
+      return raft.write(new Add("careless " + name, by));
+    }
+
+    @PostMapping("/stage")
+    Object stage(@RequestParam("by") int by) {
+      return ResponseEntity.ok(write("stage", by));
+    }
+
+    @PostMapping("/void")
+    void nothing(@RequestParam("by") int by) {
+      var unused = write("void", by);
+    }
+
+    @PostMapping("/joined")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void joined(@RequestParam("by") int by) {
+      raft.writeRepeatable(new Add("careless", by), RaftHttp::ok).toCompletableFuture().join();
+    }
+
+    @PostMapping("/later")
+    CompletionStage<Void> later(@RequestParam("by") int by) {
+      return write("later", by).thenAccept(any -> {});
+    }
+
+    @PostMapping("/body")
+    Object body(@RequestParam("by") int by) {
+      return write("body", by).thenApply(WebReply::body);
+    }
+
+    @PostMapping("/entity")
+    CompletionStage<HttpEntity<WebReply>> entity(@RequestParam("by") int by) {
+      return raft.write(new Add("entity", by), sum -> WebReply.of(by < 0 ? 409 : 200, sum))
+          .thenApply(HttpEntity::new);
+    }
+
+    @PostMapping("/read")
+    Object read(@RequestParam("by") int by) {
+      var steps = raft.withIdContent("read " + by);
+      return steps.write(new Add("read", by)).thenCompose(any -> steps.read("read"));
+    }
+
+    @PostMapping("/writer")
+    void writer(@RequestParam("by") int by, HttpServletResponse response) throws IOException {
+      write("writer", by).toCompletableFuture().join();
+      response.getWriter().close();
+    }
+
+    @PostMapping("/flushed")
+    void flushed(@RequestParam("by") int by, HttpServletResponse response) throws IOException {
+      write("flushed", by).toCompletableFuture().join();
+      response.flushBuffer();
+    }
   }
 
   @RestController
@@ -194,6 +279,14 @@ class Tally {
     @PostMapping("/wrapped/bare")
     Object wrappedOutcome(@RequestBody Add add) {
       return ResponseEntity.ok(client.propose(add).toCompletableFuture().join());
+    }
+
+    @PostMapping("/second-choice")
+    Object secondChoice() {
+      var steps = raft.forRequest();
+      return steps
+          .write(new Add("first choice", 1), sum -> WebReply.of(409, sum))
+          .thenCompose(declined -> steps.write(new Add("second choice", 1)));
     }
 
     @PostMapping("/provider")
