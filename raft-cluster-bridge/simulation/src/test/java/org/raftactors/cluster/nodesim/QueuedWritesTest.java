@@ -17,6 +17,7 @@ import org.raftactors.ProposeHosted;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.codec.MessagePart;
 
@@ -27,6 +28,8 @@ class QueuedWritesTest {
   private static final String LIFE = "raft-actors.node.client.exactly-once.id-time-to-live";
   private static final String CLIENT = "10.2.0.1";
   private static final RequestId ID = RequestId.forCommand("old");
+  private static final Duration SHORT = Duration.ofSeconds(5);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
   private final WaitingCluster cluster = new WaitingCluster(Map.of(LIFE, "1m"));
   private final Caller caller = cluster.remote();
@@ -81,6 +84,55 @@ class QueuedWritesTest {
     laterCopies.run();
     assertThat(cluster.nodes.answer(write).resultOrThrow()).isEqualTo("done");
     assertThat(state()).isEqualTo("old");
+  }
+
+  @Test
+  void retryThatHasEnded_isNotAppliedAgain_whileAnotherCallInItsBatchWaits() {
+    cluster.nodes.answer(caller.call(it -> it.proposeOnce("a", "a set old", ID))).resultOrThrow();
+    cluster.nodes.pass(585); // The client asks for ids that last for 600 s.
+    cluster.nodes.answer(caller.call(it -> it.propose("a", "a set new"))).resultOrThrow();
+    cluster.propose(caller, "a set new"); // A client sends batches only to a known leader.
+    Runnable endOfTheCut = queue(CLIENT::equals, ProposeHosted.class::isInstance);
+    var retry =
+        caller.call(
+            it -> {
+              // The first call leaves alone, and the others leave together.
+              var unusedFirst = it.proposeOnce("a", "a pay 0 0", RequestId.forCommand("1"), LONG);
+              var unusedLast = it.proposeOnce("a", "a pay 0 0", RequestId.forCommand("2"), LONG);
+              return it.proposeOnce("a", "a set old", ID, SHORT);
+            });
+    cluster.nodes.pass(55);
+    assertThat(retry.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
+
+    endOfTheCut.run();
+    cluster.nodes.pass(10);
+
+    assertThat(state()).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void queuedWrite_isNotAppliedAgain_whenItLeavesBeforeItsPausedClientEndsIt(boolean suspended) {
+    Machine machine = cluster.nodes.node(cluster.leaderOf("a") % 3 + 1);
+    Caller paused = cluster.on(cluster.leaderOf("a") % 3 + 1);
+    String command = "a set old " + "x".repeat(200_000); // too large for a client link
+    cluster.propose(paused, "a set none");
+    Runnable endOfTheCut = queue(machine.name()::equals, ProposeHosted.class::isInstance);
+    var write = paused.call(it -> it.proposeOnce(command, ID));
+    cluster.nodes.site.world().runFor(Duration.ofMillis(10));
+    paused.process().pause();
+    machine.clock().standStill(suspended);
+    endOfTheCut.run();
+    cluster.nodes.answer(caller.call(it -> it.proposeOnce("a", command, ID))).resultOrThrow();
+    cluster.propose(caller, "a set new");
+    cluster.nodes.pass(900);
+
+    machine.clock().standStill(false);
+    paused.process().resume();
+    cluster.nodes.pass(20);
+
+    assertThat(write.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
+    assertThat(state()).isEqualTo("new");
   }
 
   private void assertAppliedOnce(int padding, Runnable endOfTheCut) {

@@ -45,6 +45,16 @@ final class HostedBatch {
     return Traces.of(Objects.requireNonNull(copies.get(index)).entry().body());
   }
 
+  /** Returns the earliest deadline of the calls whose copies have no answer yet. */
+  long earliestDeadline() {
+    long earliest = Long.MAX_VALUE;
+    for (Copy<HostedCall> copy : copies) {
+      HostedCall call = copy == null ? null : copy.request().tag();
+      earliest = call == null ? earliest : Math.min(earliest, call.deadline);
+    }
+    return earliest;
+  }
+
   int unanswered() {
     return unanswered;
   }

@@ -1,10 +1,12 @@
 package org.raftactors.cluster.internal.client.once;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
  * Guarded by the sender's lock. Without open calls it does no work.
  */
 final class HostedRoute implements HostedEffects, WriteLink.Waiter {
+  /** Keeps a call with a very short deadline from stopping the other calls of its batch. */
+  private static final long LEAST_TIME_TO_LEAVE = Duration.ofSeconds(5).toNanos();
+
   final Owner owner;
   final HostedCalls calls;
 
@@ -126,13 +131,28 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     LaneId id = lane == null ? null : lane.id();
     if (id != null) {
       List<Payload> close = List.of(Payload.of(new HostedEntry.Close(id).encode()));
-      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close)));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, () -> true)));
     }
   }
 
-  private ProposeHosted message(long id, List<Payload> entries) {
-    return new ProposeHosted(
-        id, entries, environment.replies().actorFor(id), owner.fence(environment.routes().map()));
+  private ProposeHosted message(long id, List<Payload> entries, BooleanSupplier isInTime) {
+    long fence = owner.fence(environment.routes().map());
+    return new ProposeHosted(id, entries, environment.replies().actorFor(id, isInTime), fence);
+  }
+
+  /**
+   * A batch must not leave the queue of remoting after the deadline of any of its calls, because
+   * that call's id may have expired. Its other calls are sent again. Remoting may ask before this
+   * route has noticed a pause or a suspension, so the answer depends only on the clocks.
+   */
+  private BooleanSupplier isInTime(HostedBatch batch) {
+    if (lane() != null) {
+      return () -> true; // A partition refuses the calls of an expired session itself.
+    }
+    long left = Math.max(batch.earliestDeadline() - batch.sentAt, LEAST_TIME_TO_LEAVE);
+    long endMillis = environment.process().currentTimeMillis() + left / 1_000_000;
+    long end = batch.sentAt + left;
+    return () -> environment.now() < end && environment.process().currentTimeMillis() < endMillis;
   }
 
   void advance() {
@@ -165,7 +185,8 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     BatchReplies replies = environment.replies();
     batch.id =
         replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
-    ProposeHosted message = message(batch.id, transport.traced(entries, batch::tracesAt));
+    ProposeHosted message =
+        message(batch.id, transport.traced(entries, batch::tracesAt), isInTime(batch));
     // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
     // way.
     if (pipeline.messagesInFlight() == 1

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -128,9 +129,10 @@ public final class BatchReplies implements Extension {
     return (replica.path().address().hasLocalScope() ? direct : actor).narrow();
   }
 
-  /** Returns the address for the answers to one batch, which tells whether they are awaited. */
-  public <A> ActorRef<A> actorFor(long id) {
-    return new DivertedRef<>(actor, this::take, () -> id == 0 || open.containsKey(id)).narrow();
+  /** Returns the address for the answers to one batch, which tells whether it may still leave. */
+  public <A> ActorRef<A> actorFor(long id, BooleanSupplier isInTime) {
+    BooleanSupplier waits = () -> (id == 0 || open.containsKey(id)) && isInTime.getAsBoolean();
+    return new DivertedRef<>(actor, this::take, waits).narrow();
   }
 
   /** Returns the {@linkplain BatchFences lane} for a new pipeline. */
