@@ -102,6 +102,8 @@ final class QuietTime {
     if (wait <= 0) {
       propose(millis - quietSince, now);
       wait = STEP_MILLIS;
+    } else if (wait > STEP_MILLIS) {
+      wait -= STEP_MILLIS; // A pause that ends when the entry is due makes this timer late.
     }
     wait = Math.min(wait, table.usage().sessions() > 0 ? LOOK_MILLIS : LONGEST_WAIT_MILLIS);
     if (millis + wait + MARGIN_MILLIS < timerAt) {

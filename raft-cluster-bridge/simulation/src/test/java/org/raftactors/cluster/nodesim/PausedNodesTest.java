@@ -2,15 +2,19 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 
@@ -26,9 +30,10 @@ class PausedNodesTest {
 
   private static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 
+  /** The shorter pauses end when the timers of the partitions are just due. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void timelyRetry_isNotAppliedAgain_afterAPauseOfAllNodes(int nodes) {
+  @CsvSource({"1, 200000", "3, 200000", "1, 60500", "3, 60500"})
+  void timelyRetry_isNotAppliedAgain_afterAPauseOfAllNodes(int nodes, int millis) {
     try (var cluster = new CountingCluster(nodes, SETTINGS)) {
       RemoteProcess client = cluster.remote(Map.of(LIFE, "1m"));
       cluster.pass(3);
@@ -36,12 +41,37 @@ class PausedNodesTest {
 
       cluster.site.machines().forEach(each -> each.process().process().pause());
       var retries = KEYS.stream().map(key -> write(client, key)).toList();
-      cluster.pass(200);
+      cluster.world.runFor(Duration.ofMillis(millis));
       cluster.site.machines().forEach(each -> each.process().process().resume());
       cluster.pass(20);
 
       assertThat(retries).allMatch(CompletableFuture::isDone);
       assertThat(KEYS.stream().map(cluster::appliedTo)).containsOnly(1L);
+    }
+  }
+
+  /**
+   * A leader that records puts the time since its last entry into the record of any write. A
+   * simulated node reads all its sockets at once, so the retry here is sent a second later instead.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void retry_isNotAppliedAgain_whenAnotherWriteComesFirstAfterThePause(int nodes) {
+    try (var cluster = new WaitingCluster(nodes, Map.of(LIFE, "1m"))) {
+      Caller caller = cluster.on(1);
+      RequestId id = RequestId.forCommand("old");
+      cluster.nodes.answer(caller.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
+      cluster.propose(caller, "a set new");
+
+      cluster.nodes.site.machines().forEach(each -> each.process().process().pause());
+      cluster.nodes.pass(200);
+      cluster.nodes.site.machines().forEach(each -> each.process().process().resume());
+      cluster.nodes.answer(caller.call(it -> it.propose("a pay 0 0"))).resultOrThrow();
+      cluster.nodes.pass(1);
+      cluster.nodes.answer(caller.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
+
+      var state = caller.call(it -> it.read("a", ReadLevel.LINEARIZABLE));
+      assertThat(cluster.nodes.answer(state).resultOrThrow()).isEqualTo("new");
     }
   }
 

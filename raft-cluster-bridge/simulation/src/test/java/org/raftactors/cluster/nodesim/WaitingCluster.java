@@ -35,7 +35,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.StateStore;
 
-/** Three simulated nodes that record, with invoices for whose payment callers wait. */
+/** Simulated nodes that record, with invoices for whose payment callers wait. */
 final class WaitingCluster implements AutoCloseable {
   static final String PAID = "paid";
 
@@ -90,10 +90,14 @@ final class WaitingCluster implements AutoCloseable {
   private int commands;
 
   WaitingCluster(Map<String, Object> settings) {
+    this(3, settings);
+  }
+
+  WaitingCluster(int size, Map<String, Object> settings) {
     Map<String, Object> all = new TreeMap<>(Map.of(NodeConfiguration.NEWEST_LEVEL, true));
     all.put(StateDisk.SETTING, true);
     all.putAll(settings);
-    nodes = new SteeredCluster(3, all, false);
+    nodes = new SteeredCluster(size, all, false);
     nodes.site.machines().forEach(this::install);
     nodes.start();
   }

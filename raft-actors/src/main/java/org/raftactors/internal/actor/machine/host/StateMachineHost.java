@@ -27,6 +27,7 @@ import org.raftactors.codec.Replaying;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.Round;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -328,7 +329,12 @@ public final class StateMachineHost<C, Q, R> {
     }
     progress.otherCall(true);
     ReplicaClock clock = blueprint.environment().clock();
-    long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
+    // The gap may be a pause, after which retries wait in sockets. Only QuietTime can tell, so the
+    // last step before an expiry is left to it.
+    long quietMillis =
+        Math.min(
+            Duration.ofNanos(clock.nanos() - appliedAt).toMillis(),
+            hosted.state().progress().expiry().recordMillis() - HostedTable.MAX_STEP_MILLIS);
     var evaluation =
         new Evaluation<>(
             round,
