@@ -73,7 +73,10 @@ public final class HeldIds {
 
   /** Renews all ids a last time, because a stream may end before its first round. */
   public void stop() {
-    held.forEach(id -> renew(id, round));
+    for (Held id : held) {
+      // With a long deadline, the renewals of many restarts would fill the client in an outage.
+      var unused = id.renewal.send(Duration.ofSeconds(10));
+    }
     stopped = true;
     held.clear();
   }
