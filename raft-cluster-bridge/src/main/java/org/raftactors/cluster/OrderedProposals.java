@@ -32,6 +32,7 @@ final class OrderedProposals<R> {
   private final Duration within;
   private final boolean hasIds;
   private final LongSupplier nanoTime;
+  private final LongSupplier wallMillis;
   private final BiConsumer<Duration, Runnable> scheduler;
 
   /** The newest command of each key that has an open or failed command. */
@@ -45,10 +46,12 @@ final class OrderedProposals<R> {
       Duration within,
       boolean hasIds,
       LongSupplier nanoTime,
+      LongSupplier wallMillis,
       BiConsumer<Duration, Runnable> scheduler) {
     this.within = within;
     this.hasIds = hasIds;
     this.nanoTime = nanoTime;
+    this.wallMillis = wallMillis;
     this.scheduler = scheduler;
   }
 
@@ -103,6 +106,9 @@ final class OrderedProposals<R> {
     private long deadline;
     private boolean isOvertime;
 
+    /** The end of the overtime. Only the wall clock shows both a pause and a suspension. */
+    private long overtimeEndMillis;
+
     /** An unknown outcome of an earlier attempt, which no later rejection takes back. */
     private @Nullable ProposalResult<R> doubt;
 
@@ -153,6 +159,7 @@ final class OrderedProposals<R> {
         // the table's answer. An id is kept for twice the time of its call, so it outlives both.
         doubt = outcome;
         isOvertime = true;
+        overtimeEndMillis = wallMillis.getAsLong() + allowed.toMillis() / 2;
         sendFor(allowed.dividedBy(2));
       } else {
         fail(outcome);
@@ -170,9 +177,17 @@ final class OrderedProposals<R> {
         log.warn("a flow waits until request ids or sessions expire: {}", rejected.detail());
         scheduler.accept(pause, this::begin);
       } else if (rejected.retryCanHelp() && left.compareTo(SHORTEST_PAUSE) >= 0) {
-        scheduler.accept(pause, () -> send(left));
+        scheduler.accept(pause, () -> retry(rejected, left));
       } else {
         fail(rejected);
+      }
+    }
+
+    private void retry(ProposalResult<R> rejected, Duration left) {
+      if (isOvertime && wallMillis.getAsLong() > overtimeEndMillis) {
+        fail(rejected);
+      } else {
+        send(left);
       }
     }
 

@@ -132,14 +132,15 @@ public final class RaftFlow<C, R> {
    * stream has applied is not applied again, and gets its first result if that is still kept.
    *
    * <p>The flow renews the ids of the commands that it holds, however long it waits for room or for
-   * demand. Unless this client is cut off from the partition, an id therefore lasts for at least
-   * half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command is
-   * emitted or the stream ends. Renewals need format level 5, to which the flow raises the cluster
-   * once all nodes read it. Below that level, and in a {@link RaftGroup} that does not record, the
-   * time to live counts from the moment at which the command was first applied. The flow logs a
-   * warning when it has held an id for about half of its time to live without a renewal. Each
-   * restart that reaches a command renews its id. After a command has failed, the flow therefore
-   * reads its source for another second before it fails, and sends none of those commands.
+   * demand. Unless this client is paused or cut off from the partition, an id therefore lasts for
+   * at least half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command
+   * is emitted or the stream ends. Renewals need format level 5, to which the flow raises the
+   * cluster once all nodes read it. Below that level, and in a {@link RaftGroup} that does not
+   * record, the time to live counts from the moment at which the command was first applied. The
+   * flow logs a warning when it has held an id for about half of its time to live without a
+   * renewal. Each restart that reaches a command renews its id. After a command has failed, the
+   * flow therefore reads its source for another second before it fails, and sends none of those
+   * commands.
    *
    * <p>The room for ids limits the lasting rate. With the defaults, a partition takes about 430
    * commands a second, and so does a whole node for each 256 MiB of its heap. The ids that flows
@@ -168,9 +169,10 @@ public final class RaftFlow<C, R> {
                 .system()
                 .scheduler()
                 .scheduleOnce(pause, task, materializer.executionContext());
+    var process = client.hosted().process();
     OrderedProposals<R> proposals =
         new OrderedProposals<>(
-            within, idOf != null, client.hosted().process()::nanoTime, scheduler);
+            within, idOf != null, process::nanoTime, process::currentTimeMillis, scheduler);
     HeldIds ids = new HeldIds(client.hosted().idTimeToLive(), scheduler);
     return Flow.<Pair<C, X>>create()
         .mapAsync(
@@ -178,8 +180,9 @@ public final class RaftFlow<C, R> {
             pair -> propose(proposals, ids, pair, idOf))
         .map(
             outcome -> {
+              var emitted = outcome.get(); // A failure releases no id.
               ids.releaseOldest();
-              return outcome.get();
+              return emitted;
             })
         .watchTermination(
             (none, ended) -> {

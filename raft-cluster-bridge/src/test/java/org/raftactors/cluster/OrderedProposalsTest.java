@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -33,8 +34,14 @@ class OrderedProposalsTest {
   private final Map<String, CompletableFuture<ProposalResult<String>>> open = new HashMap<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long now;
+  private long suspendedMillis;
   private final OrderedProposals<String> proposals =
-      new OrderedProposals<>(DEADLINE, true, () -> now, (pause, retry) -> timers.add(retry));
+      new OrderedProposals<>(
+          DEADLINE,
+          true,
+          () -> now,
+          () -> now / 1_000_000 + suspendedMillis,
+          (pause, retry) -> timers.add(retry));
 
   private CompletableFuture<?> propose(String command) {
     return proposals
@@ -143,6 +150,24 @@ class OrderedProposalsTest {
 
     assertThat(sent).isEmpty();
     assertThatThrownBy(outcome::join).hasMessageContaining("TIMED_OUT");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 1", "900, 0, 0", "0, 900, 0"})
+  void commandInDoubt_isSentAgainOnlyInTime_afterItsBackOff(int paused, int suspended, int copies) {
+    CompletableFuture<?> outcome = propose("a1");
+    waitForRoom(RejectCause.TABLE_FULL);
+    now += DEADLINE.toNanos();
+    answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+    answer("a1", FULL);
+    sent.clear();
+
+    now += Duration.ofSeconds(paused).toNanos();
+    suspendedMillis = suspended * 1000L;
+    timers.remove().run();
+
+    assertThat(sent).hasSize(copies);
+    assertThat(outcome.isCompletedExceptionally()).isEqualTo(copies == 0);
   }
 
   @Test

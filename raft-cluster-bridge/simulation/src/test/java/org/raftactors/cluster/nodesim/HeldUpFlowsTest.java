@@ -131,6 +131,20 @@ class HeldUpFlowsTest {
   }
 
   @Test
+  void nextCommand_isNotDoubled_whileEachRestartFailsToMakeAnEarlierId() {
+    cluster.await(run(List.of("second a"), Flow.create()), 10);
+    for (int restart = 0; restart < 9; restart++) {
+      cluster.pass(LIFE_SECONDS / 3);
+      var failure = run(List.of("", "second a"), Flow.create()).handle((done, e) -> "" + e);
+      assertThat(cluster.await(failure, 10)).contains("must not be empty");
+    }
+
+    cluster.await(run(List.of("second a"), Flow.create()), 10);
+
+    assertThat(cluster.appliedTo("second")).isEqualTo(1);
+  }
+
+  @Test
   void laterCommands_areNotDoubled_whileEachRestartIsCancelledBeforeTheirTurn() {
     List<String> commands = List.of("key a", "key b", "key c", "key d");
     cluster.await(run(commands, Flow.create()), 10);
