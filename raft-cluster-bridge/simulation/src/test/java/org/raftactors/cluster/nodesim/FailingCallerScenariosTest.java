@@ -34,6 +34,12 @@ class FailingCallerScenariosTest {
       assertThat(nodes.findings("calls-fail-on-node"))
           .singleElement()
           .satisfies(finding -> assertThat(finding.node()).contains(new NodeId("n2")));
+
+      cluster.provider = (node, key) -> CallingCluster.pay(key);
+      nodes.pass(660);
+
+      assertThat(nodes.findings("calls-fail-on-node")).isEmpty();
+      assertThat(nodes.leaders()).contains("n2");
     }
   }
 

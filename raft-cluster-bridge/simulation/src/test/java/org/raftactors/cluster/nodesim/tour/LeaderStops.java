@@ -11,9 +11,11 @@ import org.raftactors.cluster.LeaderTransfer;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.runtime.explain.SteeringFacts;
+import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.monitoring.Monitor;
 
 /** The ways in which leaderships move: on request, for balance, at a stop and after a crash. */
@@ -41,6 +43,30 @@ record LeaderStops(Visit visit, Roles roles, UpkeepStops upkeep) {
   private boolean stillSeemsSlow(Machine machine) {
     return visit.site().marks(machine).contains(Site.Mark.STALLED)
         && machine.process().state().steering().own().flatMap(SteeringFacts::slowDisk).isPresent();
+  }
+
+  /**
+   * Returns the nodes over which balancing spreads. It avoids those of calls-fail-on-node in
+   * explain.md, and that finding can outlast its cause by ten minutes.
+   */
+  private List<NodeId> balanced(NodeProcess at) {
+    List<NodeId> nodes = new ArrayList<>(fit(at));
+    for (String kind : Provider.KINDS) {
+      List<NodeId> failing =
+          visit.nodes().stream()
+              .filter(each -> onlyFails(each, kind))
+              .map(each -> each.node().id())
+              .toList();
+      if (2 * failing.size() < Roles.members(at).size()) {
+        nodes.removeAll(failing);
+      }
+    }
+    return nodes;
+  }
+
+  private static boolean onlyFails(NodeProcess node, String kind) {
+    return Attempts.get(node.system()).status().stream()
+        .anyMatch(each -> each.kind().equals(kind) && each.onlyFails());
   }
 
   void transfer() {
@@ -86,7 +112,7 @@ record LeaderStops(Visit visit, Roles roles, UpkeepStops upkeep) {
 
   private List<String> dueTransfers(NodeProcess at) {
     List<String> zones = roles.preferredZones();
-    List<NodeId> fit = zones.size() == 1 ? fit(at) : List.of();
+    List<NodeId> fit = zones.size() == 1 ? balanced(at) : List.of();
     List<String> due = new ArrayList<>();
     for (ClusterPartition partition : at.partitions()) {
       NodeId from = roles.leaderOf(partition.id()).orElse(null);
