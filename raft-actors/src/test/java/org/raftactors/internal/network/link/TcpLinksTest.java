@@ -334,6 +334,32 @@ class TcpLinksTest {
   }
 
   @Test
+  void idleLink_isFoundSilent_afterACheck() throws IOException {
+    long second = Duration.ofSeconds(1).toNanos();
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open().bind(new InetSocketAddress(LOCAL, 0));
+        SocketChannel out = SocketChannel.open(server.getLocalAddress())) {
+      LinkSettings settings = settings(Duration.ofSeconds(2));
+      LinkLoop loop = new LinkLoop(server, links(), settings, null, Runnable::run);
+      loop.stop();
+      resources.add(loop::run);
+      var address = new LinkAddress(HOST, 1, 1, 1);
+      var link = new OutboundLink(false, address, loop, settings, new Congestion(() -> 0));
+      var connection = new OutboundLink.Connection(new Wire.Plain(out));
+      long openedAt = System.nanoTime();
+      link.opening(connection, openedAt);
+      link.heard(connection, (byte) 0);
+      assertThat(link.isSilent(connection, openedAt + second, 2 * second)).isFalse();
+      assertThat(link.isSilent(connection, openedAt + 4 * second, 2 * second)).isFalse();
+
+      link.check();
+
+      assertThat(link.isSilent(connection, openedAt + 5 * second, 2 * second)).isFalse();
+      assertThat(link.isSilent(connection, openedAt + 8 * second, 2 * second)).isTrue();
+    }
+  }
+
+  @Test
   void messages_arriveWholeAndInOrder() throws IOException {
     TcpLinks from = links();
     TcpLinks to = links();
