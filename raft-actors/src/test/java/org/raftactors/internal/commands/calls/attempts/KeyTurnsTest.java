@@ -110,6 +110,27 @@ class KeyTurnsTest {
     assertThat(partition.outcomes).hasSize(8);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void markedKey_waitsForAtMostThreeAttempts_whileAKeyHangsInTheOnlyPlaceForRetries(int places) {
+    Charges small = new Charges();
+    var led = small.partition(1, kind -> kind.withLimit(places, Duration.ofSeconds(5))).lead();
+    small.provider = Charges::refuse;
+    var failed = List.of(led.call(CHARGE, "good"), led.call(CHARGE, "bad"));
+    small.time.pass(2);
+    failed.forEach(led::cancel);
+    small.time.pass(180);
+    small.provider = key -> key.equals("bad") ? hang(key) : completedFuture(key);
+    led.callsOfOneKey(CHARGE, "bad", 60);
+    small.time.pass(13);
+    small.tries.clear();
+
+    led.call(CHARGE, "good");
+    small.time.pass(25);
+
+    assertThat(small.tries.stream().map(Try::key).limit(4)).contains("good");
+  }
+
   @Test
   void backlogOfOneKey_costsARetryFewRowsAndDrainsThroughItsShare() {
     node.provider = Charges::refuse;

@@ -2,9 +2,7 @@ package org.raftactors.cluster.nodesim.calls;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -74,15 +72,20 @@ final class Handlers {
 
     private final String name;
     private final List<Attempt> running = new ArrayList<>();
-
-    /** The keys whose last attempt has failed. */
-    private final Set<String> marked = new HashSet<>();
+    private final Retries retries;
 
     /** The attempts of keys that were not marked, since the last attempt of a marked key. */
     private int firstsInARow;
 
     private Kind(String name) {
       this.name = name;
+      this.retries =
+          new Retries(world, machine.clock(), places, provider.rate > 0, this::runningBadAttempts);
+      provider.register(process, name, retries);
+    }
+
+    private int runningBadAttempts() {
+      return (int) running.stream().filter(it -> it.badKeys() > 0 && !it.mayBeAbandoned()).count();
     }
 
     Attempt begin(Calls.Attempt call, String request) {
@@ -100,9 +103,12 @@ final class Handlers {
       } else if (running.size() == places && places > 1) {
         world.count("calls: all places taken");
       }
-      boolean isRetry = marked.contains(order.account());
+      boolean isRetry = retries.marks(order.account());
       if (attempt.badKeys() > 0 && (!isRetry || (places == 1 && firstsInARow >= 3))) {
         provider.noteExcusedAttempt();
+      }
+      if (attempt.badKeys() > 0 && isRetry) {
+        retries.startedForABadKey();
       }
       firstsInARow = isRetry ? 0 : firstsInARow + 1;
       return attempt;
@@ -174,7 +180,7 @@ final class Handlers {
     /** An interrupt is that of a stop if neither the timeout nor the deadline explains it. */
     private void noteInterrupt() {
       interruptedAfter = interruptedAfter == null ? age() : interruptedAfter;
-      kind.marked.add(order.account());
+      kind.retries.failed(order.account());
       hasStopInterrupted |= node.isStopping() && !hasNearDeadline && age().compareTo(allowed) < 0;
     }
 
@@ -283,10 +289,10 @@ final class Handlers {
         if (has(ProviderFault.PROVIDER_LOSES_ANSWERS)) {
           history.tookEffect(order);
         }
-        kind.marked.add(order.account());
+        kind.retries.failed(order.account());
         throw new Unavailable();
       }
-      kind.marked.remove(order.account());
+      kind.retries.succeeded(order.account());
       return (hasStopInterrupted ? history.answerInAStop(order) : history.answer(order))
           .map(Order::toString)
           .orElse(null);

@@ -2,13 +2,16 @@ package org.raftactors.cluster.nodesim.calls;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.Order;
+import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.state.Calls;
 
@@ -58,6 +61,7 @@ public final class Provider {
   final int rate;
 
   private final List<Trouble> troubles = new ArrayList<>();
+  private final Map<String, Retries> retries = new HashMap<>();
   private long excusedAttemptAt;
 
   public Provider(World world, Map<String, Object> settings) {
@@ -124,6 +128,15 @@ public final class Provider {
 
   boolean lasts(@Nullable Trouble trouble) {
     return troubles.contains(trouble);
+  }
+
+  void register(SimulatedProcess process, String kind, Retries ofKind) {
+    retries.put(process.name() + " " + kind, ofKind);
+  }
+
+  /** The result is empty if the process has no handlers. */
+  public Optional<Retries> retriesOf(SimulatedProcess process, String kind) {
+    return Optional.ofNullable(retries.get(process.name() + " " + kind));
   }
 
   void noteExcusedAttempt() {

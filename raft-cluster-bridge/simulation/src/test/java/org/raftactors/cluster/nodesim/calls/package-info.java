@@ -11,7 +11,8 @@
  * the pauses of each cluster. {@code CallHistory} judges which calls are attempted, and how each
  * call ends, also after a stop or a cancellation. {@code CallLoad} demands that new calls end in a
  * calm, that {@code explain} names a backlog, and that the backlog drains after the faults. At the
- * end of half of the runs, {@code BadCustomers} demands that bad keys hold up no healthy key.
+ * end of half of the runs, {@code BadCustomers} demands that bad keys hold up no healthy key. A key
+ * whose last attempt has failed need only get its turn, and {@code Retries} knows those keys.
  *
  * <p>Most recording schedules also have callers that wait with {@code readWhen} ({@code Waits}).
  *

@@ -16,6 +16,7 @@ public final class MachineClock {
   private double rate = 1;
   private boolean stopped;
   private long wallOffsetMillis;
+  private long aheadUntil = Long.MIN_VALUE;
 
   /** Creates correct clocks. The monotonic clock starts at any value, as a real clock does. */
   public MachineClock(World world, long firstReading) {
@@ -41,6 +42,7 @@ public final class MachineClock {
   /** Stops the monotonic clock, or lets it run again. */
   public void standStill(boolean still) {
     rebase();
+    aheadUntil = stopped ? world.now() : aheadUntil;
     stopped = still;
   }
 
@@ -51,7 +53,16 @@ public final class MachineClock {
 
   /** Moves the wall clock. */
   public void jump(Duration by) {
+    aheadUntil = wallOffsetMillis > 0 ? world.now() : aheadUntil;
     wallOffsetMillis += by.toMillis();
+  }
+
+  /**
+   * Tells whether the wall clock has run ahead after a virtual time, either of the true time or of
+   * a monotonic clock that stood still.
+   */
+  public boolean wasAheadAfter(long time) {
+    return stopped || wallOffsetMillis > 0 || aheadUntil > time;
   }
 
   /** Returns the virtual time until the monotonic clock shows a reading, if it keeps running. */
