@@ -56,6 +56,9 @@ final class OldCalls {
     private @Nullable String lastKey;
     private int callsOfLastKey;
 
+    /** The scan to which it has left its last call, if any. */
+    private @Nullable KeyScan lastScan;
+
     /**
      * The more a lane has read and given, the longer it waits for its next turn. So a lane that a
      * large backlog has outgrown adds few rows to each attempt.
@@ -162,9 +165,10 @@ final class OldCalls {
     if (scan == null && lane.callsOfLastKey > CALLS_OF_A_KEY) {
       scan = new KeyScan(call, HexFormat.of().toHexDigits(random.nextInt()));
       keyScans.put(call.key(), scan);
-    } else if (scan != null && lane.callsOfLastKey == 1) {
-      scan.repeat();
+    } else if (scan != null && (lane.callsOfLastKey == 1 || scan != lane.lastScan)) {
+      scan.repeat(); // Another lane may have begun the scan behind this call.
     }
+    lane.lastScan = scan;
     return scan != null;
   }
 
