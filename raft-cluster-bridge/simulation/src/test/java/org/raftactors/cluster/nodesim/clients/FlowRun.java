@@ -87,11 +87,16 @@ final class FlowRun {
   }
 
   private Pair<String, Element> take(Element element) {
-    takenAt.add(calls.world.now());
+    takenAt.add(now());
     if (takenAt.size() - emitted > plan.maxInFlight + 1) { // One more may wait at the flow's inlet.
       fail("holds " + (takenAt.size() - emitted) + " commands");
     }
     return Pair.create(element.take(), element);
+  }
+
+  /** A write with an id takes a leap of its clock for a suspension. See monitoring.md. */
+  private long now() {
+    return calls.world.now() + (hasIds ? at.process().leaptMillis() * 1_000_000 : 0);
   }
 
   private Element emit(Pair<ProposalResult.Committed<String>, Element> outcome) {
@@ -126,7 +131,7 @@ final class FlowRun {
 
   private void judge(ProposalResult<?> outcome) {
     FlowQueue.failed(elements.subList(emitted, takenAt.size()), outcome);
-    Duration tried = Duration.ofNanos(calls.world.now() - takenAt.get(emitted));
+    Duration tried = Duration.ofNanos(now() - takenAt.get(emitted));
     boolean isFinal;
     if (outcome instanceof ProposalResult.Rejected<?> rejected) {
       isFinal = !rejected.retryCanHelp();

@@ -16,6 +16,7 @@ public final class MachineClock {
   private double rate = 1;
   private boolean stopped;
   private long wallOffsetMillis;
+  private long leaptMillis;
   private long aheadUntil = Long.MIN_VALUE;
 
   /** Creates correct clocks. The monotonic clock starts at any value, as a real clock does. */
@@ -55,6 +56,12 @@ public final class MachineClock {
   public void jump(Duration by) {
     aheadUntil = wallOffsetMillis > 0 ? world.now() : aheadUntil;
     wallOffsetMillis += by.toMillis();
+    leaptMillis += by.toSeconds() >= 5 ? by.toMillis() : 0;
+  }
+
+  /** Returns the sum of the wall clock's forward jumps of at least 5 s. */
+  public long leaptMillis() {
+    return leaptMillis;
   }
 
   /**

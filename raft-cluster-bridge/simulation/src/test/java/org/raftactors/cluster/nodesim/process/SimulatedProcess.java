@@ -254,6 +254,11 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     return result;
   }
 
+  /** See {@link MachineClock#leaptMillis}. */
+  public long leaptMillis() {
+    return clock.leaptMillis();
+  }
+
   /** Runs a task after a delay on the monotonic clock of the machine. */
   public Timer after(long nanos, Runnable task) {
     return new Timer(clock.nanos() + Math.min(Math.max(0, nanos), LONGEST_DELAY), task);
