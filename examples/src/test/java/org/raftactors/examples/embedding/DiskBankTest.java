@@ -100,6 +100,7 @@ class DiskBankTest {
             .timeout(PATIENCE)
             .start()) {
       cluster = started;
+      PekkoMembers.awaitAll(cluster);
       client = cluster.remote().client(CODECS);
       session = client.renewingSession();
       follow(cluster.remote().streams(CODECS).eventsFromStart(P1));

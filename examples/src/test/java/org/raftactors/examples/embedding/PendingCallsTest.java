@@ -126,6 +126,7 @@ class PendingCallsTest {
             .settings(FOR_A_BUSY_MACHINE + settings)
             .timeout(PATIENCE)
             .start();
+    PekkoMembers.awaitAll(cluster);
   }
 
   @Test

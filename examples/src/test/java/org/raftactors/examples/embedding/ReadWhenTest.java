@@ -76,6 +76,7 @@ class ReadWhenTest {
             .settings("raft-actors.node.partitions = 1")
             .timeout(PATIENCE)
             .start()) {
+      PekkoMembers.awaitAll(cluster);
       PartitionId partition = new PartitionId(1);
       NodeId leader = cluster.leaderOf(partition);
       NodeId other = cluster.otherThan(leader);

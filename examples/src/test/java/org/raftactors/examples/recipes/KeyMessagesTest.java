@@ -53,6 +53,7 @@ import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.examples.embedding.Counters;
+import org.raftactors.examples.embedding.PekkoMembers;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.state.StateStore;
@@ -448,6 +449,7 @@ class KeyMessagesTest {
   @Test
   void messages_keepTheirOrder_throughSplitsMergesAndKills() {
     start(3);
+    PekkoMembers.awaitAll(cluster);
     client = cluster.remote().client(Notes.CODECS);
     List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
     var session = client.renewingSession();

@@ -37,6 +37,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.DeskReport;
+import org.raftactors.examples.embedding.PekkoMembers;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.examples.recipes.Catalog.Change;
 import org.raftactors.examples.recipes.Catalog.Edit;
@@ -86,6 +87,7 @@ class RecipesTest {
             .settings("raft-actors.node.partitions = 1")
             .timeout(Faults.LONG)
             .start();
+    PekkoMembers.awaitAll(cluster);
     faults = new Faults(cluster, this::runWorkers);
   }
 
