@@ -3,6 +3,7 @@ package org.raftactors.examples.chaos;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -34,7 +35,13 @@ enum Measure {
 
   OBJECTS(15, 5),
   BUCKET(20, 0),
-  START(25, 500);
+
+  /**
+   * The time until a node is ready, in percent of its <i>launch</i>, which is the time until its
+   * actor system exists. The launch reads no data, so it shows how fast the machine is at that
+   * moment. Other processes that take more and more processor time slow both, and are not found.
+   */
+  START(25, 0);
 
   static final int LEAST_SAMPLES = 9;
 
@@ -51,6 +58,13 @@ enum Measure {
 
   String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the samples of one start, of which only {@link #START} is judged. */
+  static Map<String, Long> ofStart(long readyMillis, long launchMillis) {
+    long percent = 100 * readyMillis / launchMillis;
+    return Map.of(
+        START.label(), percent, "start/millis", readyMillis, "launch/millis", launchMillis);
   }
 
   /** Judges a series. A run that is not full ends before its stored data can level off. */

@@ -104,7 +104,7 @@ final class WalletChaos {
         build++;
         waiting.pass(build * plan.periodMillis() - clock.nowMillis());
         for (int node = 0; node < ELDER; node++) {
-          samples.add(NODES, Map.of(Measure.START.label(), nodes.deploy(node, build)));
+          samples.add(NODES, deploy(node, build));
         }
         if (build % 3 == 1) {
           waiting.pass((2 * build + 1) * plan.periodMillis() / 2 - clock.nowMillis());
@@ -126,6 +126,12 @@ final class WalletChaos {
     } finally {
       sampler.shutdownNow();
     }
+  }
+
+  private Map<String, Long> deploy(int node, int build) throws IOException, InterruptedException {
+    long millis = nodes.deploy(node, build);
+    String launch = nodes.ask(cluster.places().get(node), "launch").strip();
+    return launch.isEmpty() ? Map.of() : Measure.ofStart(millis, Long.parseLong(launch));
   }
 
   private long kill(int node, Clock clock) throws IOException, InterruptedException {

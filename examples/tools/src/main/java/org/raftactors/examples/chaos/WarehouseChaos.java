@@ -117,7 +117,7 @@ final class WarehouseChaos {
         waiting.pass(plan.seconds() * 1_000L * build / plan.deployments() - clock.nowMillis());
         for (int node = 0; node < options.nodes(); node++) {
           if (node != ELDER || build == 1 || build == plan.deployments()) {
-            samples.add(CLUSTER, Map.of(Measure.START.label(), nodes.deploy(node, build)));
+            samples.add(CLUSTER, Map.of("start/millis", nodes.deploy(node, build)));
           }
         }
       }

@@ -35,6 +35,15 @@ final class AgingServer {
     http = HttpServer.create(new InetSocketAddress(host, port), 1_024);
   }
 
+  /**
+   * Adds the route that tells how long the JVM has needed until now. Call it before any data is
+   * read.
+   */
+  void noteLaunch() {
+    String millis = Long.toString(ManagementFactory.getRuntimeMXBean().getUptime());
+    http.createContext("/-/launch", exchange -> send(exchange, WebReply.of(200, millis)));
+  }
+
   /** Serves until the actor system has ended. */
   void start(ActorSystem<?> system, Api api) {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
@@ -73,6 +82,8 @@ final class AgingServer {
     try (Stream<Path> files = Files.list(Path.of("/proc/self/fd"))) {
       return String.join(
           "\n",
+          "cpu/millis "
+              + ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis(),
           "heap " + heap,
           "resident " + (status("VmRSS:") << 10),
           "threads " + status("Threads:"),

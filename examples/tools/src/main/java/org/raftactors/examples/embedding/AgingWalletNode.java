@@ -56,6 +56,7 @@ public final class AgingWalletNode {
     var server = new AgingServer(arguments[0], Integer.parseInt(arguments[1]));
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "wallet", ConfigFactory.load("wallet"));
+    server.noteLaunch();
     var application = RaftApplication.of(Wallet.CODECS, StateStore.get(system).recording(build));
     RaftNode node = RaftNode.get(system);
     node.start(application);

@@ -57,6 +57,30 @@ class MeasureTest {
         .hasSize(1);
   }
 
+  /**
+   * Judges starts of 6 s, which grow by some milliseconds each, on a machine that may slow down.
+   */
+  private static List<String> judgeStarts(long growth, long finalSlowdown) {
+    LongUnaryOperator sample =
+        i -> {
+          long slowdown = i < 80 ? 1 : finalSlowdown;
+          return Measure.ofStart(slowdown * (6_000 + growth * i), slowdown * 2_500)
+              .getOrDefault(Measure.START.label(), 0L);
+        };
+    return judge(Measure.START, true, sample).violations();
+  }
+
+  @Test
+  void starts_pass_whenOnlyTheMachineSlowsDown() {
+    assertThat(judgeStarts(0, 2)).isEmpty();
+  }
+
+  @Test
+  void starts_fail_whenTheyGrow() {
+    assertThat(judgeStarts(70, 1)).hasSize(1);
+    assertThat(judgeStarts(70, 2)).hasSize(1);
+  }
+
   /** Judges three disks. The archiver, which keeps less log, moves from n1 to n3 in round 80. */
   private static List<String> judgeDisks(LongBinaryOperator leakOfNodeAndRound) {
     List<List<Long>> nodes = new ArrayList<>();
