@@ -4,7 +4,7 @@
 
   <groupId>org.raftactors</groupId>
   <artifactId>raft-actors-parent</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Raft Actors (parent)</name>
   <description>An embeddable multi-Raft runtime for JVM services on Apache Pekko.</description>

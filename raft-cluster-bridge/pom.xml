@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.raftactors</groupId>
     <artifactId>raft-actors-parent</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>raft-cluster-bridge</artifactId>

@@ -10,4 +10,4 @@ resources:
 images:
   - name: raft-actors-kv
     newName: registry.example/raft-actors-kv
-    newTag: 0.8.0-SNAPSHOT
+    newTag: 0.9.0-SNAPSHOT

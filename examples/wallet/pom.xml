@@ -11,7 +11,7 @@
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <raft.version>0.8.0-SNAPSHOT</raft.version>
+    <raft.version>0.9.0-SNAPSHOT</raft.version>
   </properties>
 
   <dependencies>
