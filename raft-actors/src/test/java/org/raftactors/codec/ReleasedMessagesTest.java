@@ -142,7 +142,8 @@ class ReleasedMessagesTest {
     "0.4.0, 9",
     "0.5.0, 9",
     "0.6.0, 9",
-    "0.7.0, 10"
+    "0.7.0, 10",
+    "0.8.0, 10"
   })
   void releasedMessages_areReadAsBefore(String release, int groups) throws Exception {
     List<List<Object>> samples = samples();
@@ -170,14 +171,14 @@ class ReleasedMessagesTest {
    * compared: its records may grow.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void releasedMessages_areWrittenAsBefore(String release) throws Exception {
     assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines(release)));
   }
 
   /** A comparison of messages overlooks their traces, which stand beside the commands. */
   @ParameterizedTest
-  @ValueSource(strings = "0.7.0")
+  @ValueSource(strings = {"0.7.0", "0.8.0"})
   void releasedRequests_keepTheirTraces_whenTheyAreRead(String release) throws Exception {
     List<String> requests =
         lines(release).stream().filter(line -> line.matches("\\d+ [bh] .*")).toList();

@@ -41,7 +41,10 @@ enum EarlierRelease {
   SIXTH("71d54452", 7),
 
   /** Release 0.7.0. */
-  SEVENTH("7385f2e0a", 8);
+  SEVENTH("7385f2e0a", 8),
+
+  /** Release 0.8.0. */
+  EIGHTH("af206c722", 8);
 
   /** A service that records needs only these modules. */
   private static final List<String> CORE =

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Operators split, merge, back up and explain a cluster under load, while some of its nodes run
- * release 0.7.0. Afterwards, all nodes go back to that release.
+ * release 0.8.0. Afterwards, all nodes go back to that release.
  */
 @Tag("release")
 @Tag("upgrades")
 class MixedClusterIT {
 
-  private static final EarlierRelease OLD = EarlierRelease.SEVENTH;
+  private static final EarlierRelease OLD = EarlierRelease.EIGHTH;
   private static final Pattern UPPER_PART = Pattern.compile("p(\\d+) holds the upper part");
 
   @RegisterExtension

@@ -44,7 +44,7 @@ class ReleasedClusterIT {
   private final HttpClient http = HttpClient.newHttpClient();
 
   static List<String> releases() {
-    return List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0");
+    return List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0");
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ class UpgradeIT {
   @Tag("long")
   @Test
   void recordingService_losesNothing_whileAllItsNodesAreUpgradedAndGoBack() throws Exception {
-    upgradeARecordingServiceAndGoBack(EarlierRelease.SEVENTH);
+    upgradeARecordingServiceAndGoBack(EarlierRelease.EIGHTH);
   }
 
   @Tag("release")

@@ -22,7 +22,7 @@ class UpgradeOfStateInMemoryIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"THIRD", "FIFTH", "SEVENTH"})
+  @EnumSource(names = {"THIRD", "FIFTH", "EIGHTH"})
   void cluster_losesNoWriteAndNoRequestId_whileItIsUpgraded(EarlierRelease release)
       throws Exception {
     new RollingUpgrade(cluster, release, "").run(RollingUpgrade.BACK_BESIDE_ONE_RELEASE);

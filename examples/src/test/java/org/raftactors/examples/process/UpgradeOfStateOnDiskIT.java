@@ -27,7 +27,7 @@ class UpgradeOfStateOnDiskIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FIFTH", "SEVENTH"})
+  @EnumSource(names = {"FIFTH", "EIGHTH"})
   void cluster_keepsItsClientAndItsArchive_whileItIsUpgraded(EarlierRelease release)
       throws Exception {
     new RollingUpgrade(cluster, release, "disk").runWithClientAndArchive();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedApiTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void releasedApi_isStillThere(String release) throws Exception {
     assertThat(ReleasedApi.breaks(Released.lines("api-" + release + ".txt")))
         .as("breaks of released programs; keep the old signature beside the new one")

@@ -41,7 +41,9 @@ class ReleasedArchiveTest {
     "0.6.0, false",
     "0.6.0, true",
     "0.7.0, false",
-    "0.7.0, true"
+    "0.7.0, true",
+    "0.8.0, false",
+    "0.8.0, true"
   })
   void node_deliversTheWaitingMessagesOfARelease(String release, boolean rebuildsRows)
       throws Exception {
@@ -56,7 +58,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void newCluster_deliversTheWaitingMessagesInTheBackupOfARelease(String release) throws Exception {
     unpack(release);
     try (LetterNode node = restored(directory.resolve("backup"))) {
@@ -73,7 +75,9 @@ class ReleasedArchiveTest {
     "0.6.0, true, abc",
     "0.6.0, false, abcd",
     "0.7.0, true, abc",
-    "0.7.0, false, abcd"
+    "0.7.0, false, abcd",
+    "0.8.0, true, abc",
+    "0.8.0, false, abcd"
   })
   void newCluster_continuesFromARestorePointOfARelease(
       String release, boolean early, String letters) throws Exception {
@@ -86,7 +90,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void node_continuesTheArchiveOfARelease_acrossARiseOfTheLevel(String release) throws Exception {
     unpack(release);
     try (LetterNode node = new LetterNode(directory.resolve("n1"), archive())) {

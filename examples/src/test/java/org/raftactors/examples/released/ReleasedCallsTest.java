@@ -60,7 +60,7 @@ class ReleasedCallsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.7.0, false", "0.7.0, true"})
+  @CsvSource({"0.7.0, false", "0.7.0, true", "0.8.0, false", "0.8.0, true"})
   void node_endsEachCallOfAReleaseOnce(String release, boolean rebuildsRows) throws Exception {
     unpack(release);
     if (rebuildsRows) {
@@ -75,7 +75,7 @@ class ReleasedCallsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.7.0")
+  @ValueSource(strings = {"0.7.0", "0.8.0"})
   void newCluster_attemptsTheCallsInTheBackupOfARelease_onceTheyAreResumed(String release)
       throws Exception {
     unpack(release);

@@ -55,7 +55,7 @@ class ReleasedConfFilesTest {
 
   /** The last start reads the notes that the node has written with the copies. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void node_continuesFromItsData_withTheFilesOfItsRelease(String release) throws Exception {
     unpack("data-" + release + ".zip");
     try (var copied = new CopiedSettings(release, copies);
@@ -69,7 +69,7 @@ class ReleasedConfFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void journal_continuesFromItsData_withTheFilesOfItsRelease(String release) throws Exception {
     unpack("journal-data-" + release + ".zip");
     try (var copied = new CopiedSettings(release, copies);
@@ -80,7 +80,7 @@ class ReleasedConfFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void everyMessage_keepsItsNameAndItsBytes_withTheFilesOfARelease(String release)
       throws Exception {
     try (var copied = new CopiedSettings(release, copies)) {
@@ -93,7 +93,7 @@ class ReleasedConfFilesTest {
 
   /** This also covers the files for guests, for clients and for TLS. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void everyClassThatAFileNames_isStillThere(String release) throws Exception {
     try (var copied = new CopiedSettings(release, copies)) {
       List<String> classes = new ArrayList<>();

@@ -24,7 +24,7 @@ class ReleasedDataTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void node_startsWithTheDataOfARelease(String release) throws Exception {
     try (InputStream data = open("data-" + release + ".zip")) {
       Zip.unpack(data, directory);
@@ -33,7 +33,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void newCluster_startsWithTheBackupOfARelease(String release) throws Exception {
     Path backup = directory.resolve("backup");
     try (InputStream data = open("backup-" + release)) {

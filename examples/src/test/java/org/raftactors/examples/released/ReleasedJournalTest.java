@@ -32,7 +32,7 @@ class ReleasedJournalTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void journal_continuesFromTheDataOfARelease(String release) throws Exception {
     unpack("journal-data", release);
     try (ReleasedShop shop = start(false)) {
@@ -44,7 +44,7 @@ class ReleasedJournalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void journal_continuesFromTheBackupOfARelease(String release) throws Exception {
     unpack("journal-backup", release);
     Restore.restore(directory.resolve("backup"), directory.resolve("n1"));

@@ -93,7 +93,7 @@ class ReleasedMetersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
   void releasedMeters_haveExactlyTheirLabels(String release) throws IOException {
     assertThat(MeterLabels.breaks(Released.lines("meters-" + release + ".txt"), ofALeader))
         .as("breaks of released programs; add a new meter beside the old one")

@@ -47,7 +47,7 @@ class ReleasedPairsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
   void nodeAndReadModel_continueWithTheDataOfARelease(String release, int level) throws Exception {
     unpack(release);
     try (DepotNode node = new DepotNode(directory, STILL)) {
@@ -67,7 +67,7 @@ class ReleasedPairsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
   void node_rebuildsItsRowsFromTheSnapshotsAndLogsOfARelease(String release, int level)
       throws Exception {
     unpack(release);
@@ -79,7 +79,7 @@ class ReleasedPairsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
   void newCluster_continuesFromTheBackupOfARelease(String release, int level) throws Exception {
     unpack(release);
     Path restored = directory.resolve("restored");

@@ -43,7 +43,9 @@ class ReleasedRecordingTest {
     "0.6.0, 7, false",
     "0.6.0, 7, true",
     "0.7.0, 8, false",
-    "0.7.0, 8, true"
+    "0.7.0, 8, true",
+    "0.8.0, 8, false",
+    "0.8.0, 8, true"
   })
   void nodeAndProjection_continueWithTheDataOfARelease(
       String release, int level, boolean rebuildsRows) throws Exception {
@@ -67,7 +69,9 @@ class ReleasedRecordingTest {
     "0.6.0, 7, backup, 2",
     "0.6.0, 7, point, 4",
     "0.7.0, 8, backup, 2",
-    "0.7.0, 8, point, 4"
+    "0.7.0, 8, point, 4",
+    "0.8.0, 8, backup, 2",
+    "0.8.0, 8, point, 4"
   })
   void newCluster_continuesFromABackupOrRestorePointOfARelease(
       String release, int level, String source, int payments) throws Exception {

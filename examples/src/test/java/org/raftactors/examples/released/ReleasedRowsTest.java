@@ -56,7 +56,9 @@ class ReleasedRowsTest {
     "0.6.0, false",
     "0.6.0, true",
     "0.7.0, false",
-    "0.7.0, true"
+    "0.7.0, true",
+    "0.8.0, false",
+    "0.8.0, true"
   })
   void node_startsWithTheDataOfARelease(String release, boolean rebuildsRows) throws Exception {
     Zip.unpack(Files.newInputStream(Released.file("rows-data-" + release + ".zip")), directory);
@@ -72,7 +74,7 @@ class ReleasedRowsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void newCluster_startsWithTheBackupOfARelease(String release) throws Exception {
     Restore.restore(Released.file("rows-backup-" + release), TicketNode.store(directory));
     try (TicketNode node = start()) {

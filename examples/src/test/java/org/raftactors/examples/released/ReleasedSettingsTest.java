@@ -20,7 +20,7 @@ class ReleasedSettingsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void releasedKeys_areStillThere(String release) throws Exception {
     assertThat(keys(ReleasedSettings.describe()))
         .as("a key with a better name keeps the released one as an alias")
@@ -28,7 +28,7 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void processes_endWithTheReleasedExitCodes(String release) throws Exception {
     assertThat(ReleasedSettings.describe())
         .containsAll(
@@ -36,7 +36,7 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   @Tag("long")
   void node_works_withEveryReleasedDefaultWrittenOut(String release) throws Exception {
     int port = FreePorts.one();

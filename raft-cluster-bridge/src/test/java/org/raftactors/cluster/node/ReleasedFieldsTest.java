@@ -62,7 +62,7 @@ class ReleasedFieldsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.7.0")
+  @ValueSource(strings = {"0.7.0", "0.8.0"})
   void releasedMessage_keepsItsNameAndAllItsFields_whenItIsReadAndWritten(String release)
       throws IOException {
     List<String> lines = Files.readAllLines(file("fields", release));
@@ -73,7 +73,7 @@ class ReleasedFieldsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.7.0")
+  @ValueSource(strings = {"0.7.0", "0.8.0"})
   void enumsOfMessages_haveExactlyTheirReleasedConstants(String release) throws Exception {
     assertThat(constants())
         .as("a released node refuses a message with another constant; add a field instead")

@@ -77,7 +77,7 @@ class ReleasedNodeMessagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void releasedMessages_areReadAsBefore(String release) throws Exception {
     List<String> lines = lines(release);
     for (int i = 0; i < lines.size(); i++) {
@@ -94,7 +94,7 @@ class ReleasedNodeMessagesTest {
   @Test
   void releasedMessages_keepTheirNames() throws Exception {
     assertThat(write().stream().map(ReleasedNodeMessagesTest::name))
-        .containsAll(lines("0.7.0").stream().map(ReleasedNodeMessagesTest::name).toList());
+        .containsAll(lines("0.8.0").stream().map(ReleasedNodeMessagesTest::name).toList());
   }
 
   /** The defaults of release 0.2.0 name the class of hellos in a package that it has left. */
