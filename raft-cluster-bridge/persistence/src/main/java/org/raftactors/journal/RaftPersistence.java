@@ -24,8 +24,8 @@ public final class RaftPersistence {
    * <p>The journal accepts events only if their first sequence number is the id's highest number
    * plus one. So it fences a stale writer, which is an instance of an entity that has missed the
    * events of another instance, with a {@link StaleWriterException}. A stale instance can still
-   * answer commands that persist nothing. It can also save snapshots and delete, since Pekko does
-   * not tell the plugins how far that instance has read.
+   * answer commands that persist nothing. It can also save a snapshot of the events that it has
+   * seen, but its deletions of events and snapshots fail with the same exception.
    *
    * <p>The journal never rejects an event; it only fails. An event that is too large, or for which
    * a serializer or an event adapter throws, is a failure that stops the entity, and nothing of its

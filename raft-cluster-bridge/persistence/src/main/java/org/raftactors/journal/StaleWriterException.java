@@ -1,11 +1,13 @@
 package org.raftactors.journal;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.monitoring.LogText;
 
 /**
- * A write was refused, because its entity has missed the writes of another instance with the same
- * persistence id. The entity must recover again, which it does when it is restarted. If the plugin
- * had retried the write, only that recovery shows whether an earlier attempt was stored.
+ * A write or a deletion was refused, because its entity has missed the writes of another instance
+ * with the same persistence id. The entity must recover again, which it does when it is restarted.
+ * If the plugin had retried the write, only that recovery shows whether an earlier attempt was
+ * stored.
  */
 public final class StaleWriterException extends JournalException {
 
@@ -31,5 +33,18 @@ public final class StaleWriterException extends JournalException {
                     : "The entity has recovered from a snapshot of another journal, or this journal"
                         + " was restored from a backup"),
         null);
+  }
+
+  private StaleWriterException(String message) {
+    super(message, null);
+  }
+
+  /** Makes the exception for a deletion by an instance that has seen the events up to a number. */
+  @InternalApi
+  public static StaleWriterException ofDeletion(String persistenceId, long seen, long stored) {
+    return new StaleWriterException(
+        ("nothing was deleted for %s, because this instance is at number %d, and another instance"
+                + " has written up to number %d. The entity must recover again")
+            .formatted(LogText.key(persistenceId), seen, stored));
   }
 }

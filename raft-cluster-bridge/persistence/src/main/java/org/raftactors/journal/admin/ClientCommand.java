@@ -30,7 +30,7 @@ abstract class ClientCommand implements Callable<Boolean> {
 
   /**
    * Keeps the process from running a node or a server, joining the application or choosing its exit
-   * status.
+   * status. Without compression, {@link RoundTrip} can compare whatever Jackson writes.
    */
   private static final String OF_A_CLIENT =
       """
@@ -41,6 +41,8 @@ abstract class ClientCommand implements Callable<Boolean> {
       pekko.actor { provider = remote, typed.extensions = [] }
       pekko.remote { warn-about-direct-use = off, warn-unsafe-watch-outside-cluster = off }
       pekko.remote.artery.bind.port = ""
+      pekko.serialization.jackson.jackson-json.compression.algorithm = off
+      pekko.serialization.jackson.jackson-cbor.compression.algorithm = off
       pekko.persistence.journal.auto-start-journals = []
       pekko.persistence.snapshot-store.auto-start-snapshot-stores = []
       pekko.coordinated-shutdown { run-by-actor-system-terminate = off, run-by-jvm-shutdown-hook = off }

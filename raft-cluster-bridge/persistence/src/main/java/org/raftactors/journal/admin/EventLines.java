@@ -78,7 +78,7 @@ final class EventLines {
     return line.put("timestamp", Instant.ofEpochMilli(millis).toString());
   }
 
-  private ObjectNode withValue(ObjectNode line, String field, ByteString body) {
+  ObjectNode withValue(ObjectNode line, String field, ByteString body) {
     return decode(line, body, () -> add(field, bodies.value(body).value(), line));
   }
 

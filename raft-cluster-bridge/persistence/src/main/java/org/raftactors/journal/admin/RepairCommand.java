@@ -3,7 +3,6 @@ package org.raftactors.journal.admin;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.util.ByteString;
@@ -18,6 +17,7 @@ import org.raftactors.journal.machine.Command.ReplaceEvent;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.plugin.SnapshotCalls;
+import org.raftactors.monitoring.ShellWord;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,9 +27,10 @@ import picocli.CommandLine.Option;
     name = "repair",
     description =
         "Replaces one event, the newest snapshot or the durable state of an entity.%n%nID is the"
-            + " persistence id. The command refuses a value that the application cannot"
-            + " deserialize. It first prints the old bytes as a line of JSON, which you should"
-            + " keep. Replacing an event needs format level 7: see raise-level.")
+            + " persistence id. The command refuses a file that the application does not read"
+            + " exactly as it is written. It first prints the old bytes as a line of JSON, which"
+            + " you should keep, and then the new value. Replacing an event needs format level 7:"
+            + " see raise-level.")
 final class RepairCommand extends EntityCommand {
 
   /** The command line names exactly one of these values. */
@@ -87,7 +88,8 @@ final class RepairCommand extends EntityCommand {
               + " and run the command raise-level 7, which closes the way back to release 0.5.0");
     }
     Stored old = found.get(0);
-    return write(new ReplaceEvent(old, replacement(old.change().body(), journal)), journal);
+    ByteString body = replacement(old.change().body(), journal);
+    return write(new ReplaceEvent(old, body), journal) && printNew("event", body, journal);
   }
 
   private boolean replaceSnapshot(long snapshot, Connection journal) throws IOException {
@@ -97,8 +99,9 @@ final class RepairCommand extends EntityCommand {
       return failAsUnknown("newest snapshot with the number " + snapshot);
     }
     var metadata = new SnapshotMetadata(id, snapshot, old.snapshot().timestamp());
-    await(calls.saveBytes(metadata, replacement(old.bytes(), journal), journal.setup().newId()));
-    return true;
+    ByteString body = replacement(old.bytes(), journal);
+    await(calls.saveBytes(metadata, body, journal.setup().newId()));
+    return printNew("snapshot", body, journal);
   }
 
   // The next revision fences a running instance, and reaches the projections.
@@ -111,27 +114,40 @@ final class RepairCommand extends EntityCommand {
     ByteString body = replacement(old.change().body(), journal);
     var next = new Change(Change.LOG_TIME, old.change().tags(), body);
     var put = new PutState(id, journal.setup().newId(), revision, revision + 1, false, next);
-    return write(put, journal);
+    return write(put, journal) && printNew("state", body, journal);
   }
 
   /** Makes and checks the new body, and prints the old value. */
   private ByteString replacement(ByteString stored, Connection journal) throws IOException {
     Bodies.Serialized old = Bodies.serialized(stored);
-    ByteString body;
+    Bodies.Serialized value;
+    Bodies.Serialized rewritten;
     try (var in = new FileInputStream(file)) {
       ByteString bytes = ByteString.fromArrayUnsafe(in.readAllBytes());
       int reader = serializer.orElse(old.serializer());
-      var value = new Bodies.Serialized(reader, manifest.orElse(old.manifest()), bytes);
-      body = Bodies.withValue(stored, value);
-      Objects.requireNonNull(journal.bodies().value(body).value(), "the value is null");
+      value = new Bodies.Serialized(reader, manifest.orElse(old.manifest()), bytes);
+      rewritten = journal.bodies().rewritten(value);
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
       throw new IOException("nothing was changed, because " + file + " cannot be read: " + e, e);
+    }
+    var difference = RoundTrip.difference(value.bytes().toArray(), rewritten.bytes().toArray());
+    if (difference.isPresent()) {
+      String text =
+          "nothing was changed, because %s is not read as it is written: %s. Write only the value,"
+              + " with all its fields, as its serializer does. Its present form has --manifest %s";
+      throw new IOException(
+          text.formatted(file, difference.get(), ShellWord.of(rewritten.manifest())));
     }
     print(EventLines.withBytes(JsonNodeFactory.instance.objectNode(), old));
     if (tool.out().checkError()) {
       throw new IOException("nothing was changed, because the old value cannot be printed");
     }
-    return body;
+    return Bodies.withValue(stored, value);
+  }
+
+  private boolean printNew(String field, ByteString body, Connection journal) {
+    print(new EventLines(journal).withValue(JsonNodeFactory.instance.objectNode(), field, body));
+    return true;
   }
 
   private boolean write(OfEntity command, Connection journal) {

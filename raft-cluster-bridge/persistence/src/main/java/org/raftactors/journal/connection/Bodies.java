@@ -1,9 +1,11 @@
 package org.raftactors.journal.connection;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
@@ -109,6 +111,19 @@ public final class Bodies {
   public Value value(ByteString bytes) {
     Body body = decode(bytes);
     return new Value(deserialize(body.value), body.metadata.map(this::deserialize));
+  }
+
+  /** Deserializes a value, and serializes it again with the same serializer. */
+  public Serialized rewritten(Serialized given) {
+    Object value = Objects.requireNonNull(deserialize(given), "the value is null");
+    Serializer serializer = serialization.serializerByIdentity().apply(given.serializer);
+    byte[] bytes =
+        Serialization$.MODULE$.withTransportInformation(
+            serialization.system(), () -> serializer.toBinary(value));
+    return new Serialized(
+        given.serializer,
+        Serializers.manifestFor(serializer, value),
+        ByteString.fromArrayUnsafe(bytes));
   }
 
   private ByteString encode(String writer, String manifest, Object value, Option<Object> metadata) {

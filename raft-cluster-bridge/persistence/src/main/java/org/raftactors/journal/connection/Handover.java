@@ -19,6 +19,7 @@ public final class Handover<T> {
   private final Map<String, Kept<T>> kept = new LinkedHashMap<>();
   private final long maxBytes;
   private long bytes;
+  private boolean hasOverflowed;
 
   /** Takes the bound of all values. */
   public Handover(long maxBytes) {
@@ -33,7 +34,13 @@ public final class Handover<T> {
     bytes += entry.bytes;
     while (bytes > maxBytes) {
       drop(kept.keySet().iterator().next());
+      hasOverflowed = true;
     }
+  }
+
+  /** Tells whether any value has ever been dropped for lack of room. */
+  public synchronized boolean hasOverflowed() {
+    return hasOverflowed;
   }
 
   /** Gives the entity's value. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.raftactors.journal.JournalException;
@@ -51,16 +52,27 @@ public final class Deletions {
 
   /** Deletes the events that exist now, up to a number. A late copy deletes no newer event. */
   public CompletionStage<Done> ofEvents(String id, long to) {
+    return ofEvents(id, to, new Instance(id));
+  }
+
+  CompletionStage<Done> ofEvents(String id, long to, Instance caller) {
     return connection
         .order()
-        .inTurn(
-            id,
-            () ->
-                connection
-                    .requests()
-                    .read(new Query.Replay(id, 0, 0, 0))
-                    .thenCompose(head -> deleteEvents(id, to, (Answer.Events) head)))
+        .inTurn(id, () -> head(id, caller).thenCompose(head -> deleteEvents(id, to, head)))
         .thenCompose(fate -> finish(id, fate));
+  }
+
+  /** Reads the entity's numbers and fences the caller, whose own writes must have ended. */
+  private CompletionStage<Answer.Events> head(String id, Instance caller) {
+    return connection
+        .requests()
+        .read(new Query.Replay(id, 0, 0, 0))
+        .thenApply(
+            answer -> {
+              var head = (Answer.Events) answer;
+              caller.mayDelete(head.highest());
+              return head;
+            });
   }
 
   private CompletionStage<Fate> deleteEvents(String id, long to, Answer.Events head) {
@@ -79,15 +91,26 @@ public final class Deletions {
    * process have ended by then. A late copy of a command deletes nothing newer.
    */
   public CompletionStage<Done> ofSnapshots(String id, SnapshotSelectionCriteria criteria) {
+    return ofSnapshots(id, criteria, new Instance(id));
+  }
+
+  CompletionStage<Done> ofSnapshots(
+      String id, SnapshotSelectionCriteria criteria, Instance caller) {
     var range =
         new SnapshotRange(
             criteria.minSequenceNr(),
             criteria.maxSequenceNr(),
             criteria.minTimestamp(),
             criteria.maxTimestamp());
+    Supplier<CompletionStage<?>> fence =
+        () ->
+            caller.hasRecovered()
+                ? connection.order().inTurn(id, () -> head(id, caller))
+                : completedStage(id);
     return connection
         .order()
-        .inTurnOfSnapshots(id, () -> findAndDelete(id, range, true))
+        .inTurnOfSnapshots(
+            id, () -> fence.get().thenCompose(passed -> findAndDelete(id, range, true)))
         .thenCompose(fate -> finish(id, fate));
   }
 

@@ -36,7 +36,7 @@ final class EventCalls {
   }
 
   /** Serializes all events first, so that nothing is stored if any of them cannot be stored. */
-  CompletionStage<Done> write(Iterable<AtomicWrite> writes) {
+  CompletionStage<Done> write(Iterable<AtomicWrite> writes, Instance caller) {
     PersistentRepr first = writes.iterator().next().payload().head();
     String id = first.persistenceId();
     String writer = first.writerUuid();
@@ -45,7 +45,7 @@ final class EventCalls {
         id,
         () ->
             serialized
-                .thenCompose(appends -> sendAll(id, writer, appends))
+                .thenCompose(appends -> sendAll(id, writer, appends, caller))
                 .whenComplete(
                     (done, failure) -> {
                       if (failure != null) {
@@ -56,14 +56,15 @@ final class EventCalls {
 
   // A restarted classic actor can send a batch before it learns that its last batch has failed. The
   // new batch would pass the fence if another instance had written the numbers of the failed batch.
-  private CompletionStage<Done> sendAll(String id, String writer, List<Command.Append> appends) {
+  private CompletionStage<Done> sendAll(
+      String id, String writer, List<Command.Append> appends, Instance caller) {
     if (order.failedWriters().get(id).filter(writer::equals).isPresent()) {
       String text = "nothing was stored for %s, because the write before this write has failed";
       throw new JournalException(text.formatted(LogText.key(id)), null);
     }
     CompletionStage<Done> written = completedStage(Done.done());
     for (Command.Append append : appends) {
-      written = written.thenCompose(done -> send(append));
+      written = written.thenCompose(done -> send(append, caller));
     }
     return written;
   }
@@ -135,7 +136,7 @@ final class EventCalls {
     }
   }
 
-  private CompletionStage<Done> send(Command.Append append) {
+  private CompletionStage<Done> send(Command.Append append, Instance caller) {
     return connection
         .requests()
         .write(append)
@@ -144,11 +145,8 @@ final class EventCalls {
               if (answer instanceof Answer.Fenced fenced) {
                 throw new StaleWriterException(append.id(), append.first(), fenced.stored());
               }
+              caller.reached(append.last());
               return Done.done();
             });
-  }
-
-  CompletionStage<Done> delete(String id, long to) {
-    return new Deletions(connection).ofEvents(id, to);
   }
 }

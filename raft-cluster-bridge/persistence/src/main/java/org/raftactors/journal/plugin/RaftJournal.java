@@ -19,6 +19,7 @@ public final class RaftJournal extends UnrejectingJournal {
   private final Connection connection = Connection.of(context().system());
   private final EventCalls calls = new EventCalls(connection);
   private final Replays replays = new Replays(connection);
+  private final Deletions deletions = new Deletions(connection);
   private final AnswerOrder answers = new AnswerOrder();
 
   /** Pekko makes the plugin. */
@@ -31,16 +32,19 @@ public final class RaftJournal extends UnrejectingJournal {
 
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
+    AtomicWrite first = writes.iterator().next();
     return answers.inOrder(
         context().sender(),
-        NO_EVENTS.equals(writes.iterator().next())
+        NO_EVENTS.equals(first)
             ? Futures.successful(List.of())
-            : Outcomes.of(() -> calls.write(writes), done -> List.of()));
+            : Outcomes.of(
+                () -> calls.write(writes, Instance.ofSender(context(), first.persistenceId())),
+                done -> List.of()));
   }
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String id, long to) {
-    return Outcomes.ofNothing(() -> calls.delete(id, to));
+    return Outcomes.ofNothing(() -> deletions.ofEvents(id, to, Instance.ofSender(context(), id)));
   }
 
   @Override
@@ -51,6 +55,12 @@ public final class RaftJournal extends UnrejectingJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
-    return Outcomes.of(() -> replays.highest(id, from + 1), highest -> highest);
+    Instance caller = Instance.ofSender(context(), id);
+    return Outcomes.of(
+        () -> replays.highest(id, from + 1),
+        highest -> {
+          caller.reached(highest);
+          return highest;
+        });
   }
 }

@@ -18,7 +18,9 @@ import scala.runtime.BoxedUnit;
 /** The snapshot store plugin. */
 public final class RaftSnapshotStore extends SnapshotStore {
 
-  private final SnapshotCalls calls = new SnapshotCalls(Connection.of(context().system()));
+  private final Connection connection = Connection.of(context().system());
+  private final SnapshotCalls calls = new SnapshotCalls(connection);
+  private final Deletions deletions = new Deletions(connection);
 
   // Pekko deletes a snapshot whose save has failed. That would delete an earlier snapshot with the
   // same number, whose events may be gone. A failed save leaves nothing visible that is incomplete.
@@ -61,6 +63,7 @@ public final class RaftSnapshotStore extends SnapshotStore {
 
   @Override
   public Future<Void> doDeleteAsync(String id, SnapshotSelectionCriteria criteria) {
-    return Outcomes.ofNothing(() -> calls.delete(id, criteria));
+    return Outcomes.ofNothing(
+        () -> deletions.ofSnapshots(id, criteria, Instance.ofSender(context(), id)));
   }
 }

@@ -69,7 +69,9 @@ final class Replays {
       String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
     long first = Math.max(1, from);
     var fetched = firstPages.take(id).filter(at -> at.from == first && at.page.highest() >= to);
-    boolean trustsSnapshots = order.withoutSnapshot().take(id).isPresent() || first > 1;
+    // After an overflow, any recovery may be one that has looked for a snapshot.
+    var looked = order.withoutSnapshot();
+    boolean trustsSnapshots = looked.take(id).isPresent() || first > 1 || looked.hasOverflowed();
     if (max <= 0) {
       return completedStage(Done.done());
     }

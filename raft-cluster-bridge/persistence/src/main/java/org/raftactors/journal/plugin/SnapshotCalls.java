@@ -218,10 +218,6 @@ public final class SnapshotCalls {
         value.value());
   }
 
-  CompletionStage<Done> delete(String id, SnapshotSelectionCriteria criteria) {
-    return new Deletions(connection).ofSnapshots(id, criteria);
-  }
-
   private CompletionStage<Answer.Snapshots> findNewest(
       String id, SnapshotSelectionCriteria criteria) {
     var query =

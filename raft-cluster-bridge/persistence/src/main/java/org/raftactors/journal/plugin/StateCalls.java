@@ -32,6 +32,7 @@ import scala.Option;
  * Writes, deletes and reads durable states. Pekko ignores a failed deletion, and goes on with the
  * next revision. That revision would pass the fence if another instance had written the revision of
  * the deletion. So after a failed deletion, every write of the id fails until the id is read again.
+ * A call that no entity can make, and that has not been sent, is no such deletion.
  */
 final class StateCalls {
 
@@ -86,16 +87,18 @@ final class StateCalls {
                   .formatted(LogText.key(id), state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
               null);
     }
+    checkRevision(id, revision);
     return order.inTurn(id, () -> put(id, revision, false, state));
   }
 
   CompletionStage<Done> delete(String id, long revision) {
-    return deleting(id, () -> put(id, revision, true, NOTHING));
+    checkRevision(Texts.checked("persistence id", id), revision);
+    return order.inTurn(id, () -> deleting(id, () -> put(id, revision, true, NOTHING)));
   }
 
   /** Deletes the revision that is stored now, so that a late copy deletes nothing newer. */
   CompletionStage<Done> deleteNewest(String id) {
-    return deleting(
+    return order.inTurn(
         id,
         () ->
             read(id)
@@ -103,22 +106,20 @@ final class StateCalls {
                     stored ->
                         stored.isEmpty() || stored.get().deleted()
                             ? completedStage(Done.done())
-                            : send(id, stored.get().number() + 1, true, NOTHING)));
+                            : deleting(
+                                id, () -> send(id, stored.get().number() + 1, true, NOTHING))));
   }
 
   // The failure is noted within the turn, because the entity's next write may be waiting already.
   private CompletionStage<Done> deleting(String id, Supplier<CompletionStage<Done>> deletion) {
-    return order.inTurn(
-        id,
-        () ->
-            completedStage(id)
-                .thenCompose(same -> deletion.get())
-                .whenComplete(
-                    (done, failure) -> {
-                      if (failure != null) {
-                        noteFailedDeletion(id, Outcomes.unwrapped(failure));
-                      }
-                    }));
+    return completedStage(id)
+        .thenCompose(same -> deletion.get())
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                noteFailedDeletion(id, Outcomes.unwrapped(failure));
+              }
+            });
   }
 
   private void noteFailedDeletion(String id, Throwable failure) {
@@ -133,10 +134,14 @@ final class StateCalls {
     }
   }
 
-  private CompletionStage<Done> put(String id, long revision, boolean deletes, Change state) {
+  private static void checkRevision(String id, long revision) {
     if (revision < 1) {
       throw notStored(id, "its revision is " + revision + ", but must be at least 1");
-    } else if (failedDeletions.contains(id)) {
+    }
+  }
+
+  private CompletionStage<Done> put(String id, long revision, boolean deletes, Change state) {
+    if (failedDeletions.contains(id)) {
       throw notStored(id, "its deletion has failed, so the entity must recover before it writes");
     } else if (hasForgottenADeletion) {
       throw notStored(

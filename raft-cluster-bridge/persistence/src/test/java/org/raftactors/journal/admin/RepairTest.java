@@ -186,6 +186,24 @@ class RepairTest {
   }
 
   @Test
+  void fileThatIsNotReadAsItIsWritten_changesNothing() throws Exception {
+    Paid old = new Paid(7, List.of());
+    Entity running = new Entity(system, "T|exact");
+    await(running.snapshot(old));
+    String repair = "repair T|exact --snapshot 0 --with ";
+
+    assertFails(run(repair + file(FIVE.replace("amount", "Amount"))), "/Amount");
+    assertFails(run(repair + file(output("state T|exact"))), "/sequenceNr");
+
+    assertThat(Entity.recover(system, "T|exact")).containsExactly(old);
+    assertThat(output(repair + file("{ \"remarks\": [], \"amount\": 5 }\r\n")).lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("\"base64\":"),
+            line -> assertThat(line).contains("\"snapshot\":" + FIVE));
+    await(running.persist("still running"));
+  }
+
+  @Test
   void repair_needsAFileAndExactlyOneValue() throws InterruptedException {
     for (String wrong : List.of("--with f", "--event 1", "--event 1 --snapshot 1 --with f")) {
       Run run = run("repair a " + wrong);

@@ -51,6 +51,26 @@ class EventRulesTest {
   }
 
   @Test
+  void staleInstance_deletesNothing() {
+    Entity stale = journal.entity(ID, "1");
+    Entity staleReader = journal.entity(ID);
+    Entity current = journal.entity(ID, "2");
+    await(current.snapshot("up to 2"));
+    await(current.persist("3"));
+
+    for (Entity each : List.of(stale, staleReader)) {
+      assertFailure(each.deleteTo(Long.MAX_VALUE)).isInstanceOf(StaleWriterException.class);
+      assertFailure(each.deleteTo(1)).hasMessageContainingAll("nothing was deleted", "number 3");
+      assertFailure(each.deleteSnapshotsTo(9)).isInstanceOf(StaleWriterException.class);
+    }
+
+    assertThat(journal.recover(ID)).containsExactly("up to 2", "3");
+    await(current.deleteTo(Long.MAX_VALUE));
+    await(current.deleteSnapshotsTo(9));
+    assertThat(journal.recover(ID)).isEmpty();
+  }
+
+  @Test
   void writerAheadOfTheJournal_isFenced() {
     snapshotElsewhere(5);
 
@@ -241,6 +261,23 @@ class EventRulesTest {
   }
 
   @Test
+  void replay_fails_whenASnapshotHasReplacedItsEventsAmongTooManyRecoveries() {
+    journal.entity(ID, "1", "2", "3", "4");
+    var firstPage = cluster.hold(Query.Replay.class);
+    var recovery = new Entity(journal.system, ID).state();
+    firstPage.request();
+
+    var waiting = journal.connection().order().withoutSnapshot();
+    IntStream.range(0, 130_000).forEach(i -> waiting.put("other" + i, true, 0));
+    snapshotElsewhere(3);
+    cluster.apply(new Command.DeleteEvents(ID, 3));
+    firstPage.deliver();
+
+    assertFailure(recovery).hasMessageContaining("the events up to 3 have been deleted");
+    assertThat(journal.recover(ID)).containsExactly("up to 3", "4");
+  }
+
+  @Test
   void replay_beginsAfterDeletedEvents_ifThereIsNoSnapshot() {
     await(journal.entity(ID, "1", "2", "3").deleteTo(2));
 
@@ -255,7 +292,7 @@ class EventRulesTest {
     deletion.deliver();
     await(deleted);
     var ofAll = cluster.hold(Command.class);
-    var allDeleted = new EventCalls(journal.connection()).delete(ID, Long.MAX_VALUE);
+    var allDeleted = new Deletions(journal.connection()).ofEvents(ID, Long.MAX_VALUE);
     ofAll.deliver();
     await(allDeleted);
     await(entity.persist("3"));

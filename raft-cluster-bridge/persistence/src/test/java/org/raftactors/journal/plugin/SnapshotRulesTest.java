@@ -137,7 +137,8 @@ class SnapshotRulesTest {
   void lateDeletion_deletesNoNewerSnapshot() {
     await(save(1, 1, "old"));
     var deletion = cluster.hold(Command.DeleteSnapshots.class);
-    var deleted = calls.delete(ID, SnapshotSelectionCriteria.latest());
+    var deleted =
+        new Deletions(journal.connection()).ofSnapshots(ID, SnapshotSelectionCriteria.latest());
     deletion.deliver();
     await(deleted);
     await(save(1, 1, "new"));
@@ -203,7 +204,9 @@ class SnapshotRulesTest {
       saveElsewhere(number, "up to " + number);
     }
 
-    await(calls.delete(ID, new SnapshotSelectionCriteria(204, Long.MAX_VALUE, 2, 0)));
+    await(
+        new Deletions(journal.connection())
+            .ofSnapshots(ID, new SnapshotSelectionCriteria(204, Long.MAX_VALUE, 2, 0)));
 
     var left = (Answer.Snapshots) cluster.ask(new Query.FindSnapshots(ID, 0, 999, 0, 9, 9, false));
     assertThat(left.snapshots()).map(Snapshot::sequenceNr).containsExactly(205L, 1L);

@@ -16,11 +16,13 @@ import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.RejectCause;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.TypedEntities;
 import scala.Option;
@@ -144,6 +146,22 @@ class StateRulesTest {
     probe.expectTerminated(stale, JournalNodes.PATIENCE);
     assertThat(add(journal.system, TypedEntities.durable(journal.system, ID), "3"))
         .isEqualTo("123");
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // applications may still call it
+  void entity_goesOn_afterRequestsOfOthersThatWereNotSent() {
+    var entity = TypedEntities.durable(journal.system, ID);
+    add(journal.system, entity, "1");
+
+    assertFailure(store.deleteObject(ID, 0)).hasMessageContaining("at least 1");
+    assertFailure(store.upsertObject(ID, 2, new Object(), "")).hasMessageContaining("serialized");
+    var read = cluster.hold(Query.GetState.class);
+    var deleted = store.deleteObject(ID);
+    read.reject(RejectCause.NODE_STOPPED);
+    assertFailure(deleted).hasMessageContaining("could not read");
+
+    assertThat(add(journal.system, entity, "2")).isEqualTo("12");
   }
 
   @Test
