@@ -58,7 +58,7 @@ public final class KeyNotOwnedException extends RuntimeException {
    * @param key the key that was touched, as clients give it with their requests
    */
   public KeyNotOwnedException(String key) {
-    super("a request may touch only the keys that its partition owns");
+    super("a request may touch only its own key, and only in the partition that owns it");
     this.key = Objects.requireNonNull(key, "key");
   }
 

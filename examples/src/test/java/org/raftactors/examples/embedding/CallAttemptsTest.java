@@ -62,7 +62,7 @@ class CallAttemptsTest {
       for (int i = 0; i < order.charges() + order.mails(); i++) {
         state.of(key).call(i < order.charges() ? new Charge(key) : new Mail(key));
       }
-      if (context.sender().isPresent()) {
+      if (context.sender().isPresent() && state.owns("shop")) {
         state.of("shop").put("outcomes", Long.class, query("shop", state) + 1);
       }
       return 0L;

@@ -28,10 +28,9 @@ public record NotOwned(long partition, long position) implements Refusal {
   public String detail() {
     return "The request touches the key at position "
         + HexFormat.of().toHexDigits(position)
-        + ", which partition "
+        + ", which is not its own key, or which partition "
         + partition
-        + " does not own, so it had no effect. A request may touch only the keys of the partition"
-        + " that it is sent to. Use the request's key unchanged in the state machine, without a"
-        + " prefix. To change a different key, use Rows.send().";
+        + " does not own, so it had no effect. Pass only the request's key to DiskState.of,"
+        + " unchanged and without a prefix. To change a different key, use Rows.send().";
   }
 }

@@ -12,12 +12,14 @@ public interface DiskState {
    * Gives the rows of a key. Pass the key that the request was sent with, because any other key may
    * belong to another partition, now or after a split.
    *
-   * <p>If the partition does not own the key, this throws. The command then has no effect on any
-   * replica, even if it catches the exception, and its proposer gets a rejection. A query is
-   * rejected in the same way. To change another key, use {@link Rows#send}.
+   * <p>With {@link StateStore#recording}, any other key is refused, unless the request has listed
+   * it or {@link #owns} has confirmed it. If the codecs {@linkplain org.raftactors.Codecs#withKeys
+   * name no keys}, the first key that a request uses counts as its own. With {@link
+   * StateStore#factory}, only the keys of other partitions are refused.
    *
-   * <p>A second key of the same partition is accepted. The log then warns once, unless the request
-   * has also called {@link #owns} or listed the keys.
+   * <p>A refusal throws. The command then has no effect on any replica, even if it catches the
+   * exception, and its proposer gets a rejection. A query is rejected in the same way. To change
+   * another key, use {@link Rows#send}.
    *
    * @param key the key
    * @return its rows, which are empty if it has none
@@ -25,10 +27,11 @@ public interface DiskState {
   Rows of(String key);
 
   /**
-   * Tells whether the partition owns a key at this place of its log.
+   * Tells whether the partition owns a key at this place of its log, and lets the request touch it
+   * if so. The answer can change with each split. The test kits confirm no second key.
    *
    * @param key the key
-   * @return true if {@link #of} accepts the key
+   * @return true if {@link #of} accepts the key from now on
    */
   boolean owns(String key);
 

@@ -72,15 +72,21 @@ final class BacklogNode {
         for (int i = 0; i < CHARGES_OF_A_BILL; i++) {
           String invoice = "invoice" + (bill.first() + i);
           String key = ONE_KEY.isEmpty() ? invoice : ONE_KEY;
-          state.of(key).call(new Charge(invoice, 999), deadline, new Count(key, invoice, "late"));
+          rowsOf(key, state)
+              .call(new Charge(invoice, 999), deadline, new Count(key, invoice, "late"));
         }
       } else if (command instanceof Count count) {
-        boolean isFirst = raise(state.of(count.reference())) == 1;
-        raise(state.of(isFirst ? count.total() : "twice"));
+        boolean isFirst = raise(rowsOf(count.reference(), state)) == 1;
+        raise(rowsOf(isFirst ? count.total() : "twice", state));
       } else {
         state.of(command.key()).call(new Mail(command.key()));
       }
       return 0L;
+    }
+
+    private static Rows rowsOf(String key, DiskState state) {
+      var unused = state.owns(key);
+      return state.of(key);
     }
 
     private static long raise(Rows rows) {

@@ -44,6 +44,11 @@ public interface Post {
       return KeyedCodec.keyOf((Codec<Object>) commands(), command);
     }
 
+    /** Returns the key of a query, if the codecs name keys. */
+    default Optional<String> keyOfQuery(Object query) {
+      return Optional.empty();
+    }
+
     /** Tells whether all replicas can read calls to other systems. */
     default boolean allowsCalls() {
       return true;

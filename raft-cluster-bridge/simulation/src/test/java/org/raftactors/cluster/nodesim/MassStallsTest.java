@@ -52,7 +52,7 @@ class MassStallsTest {
           if (verb.equals("schedule")) {
             IntStream.range(0, KEYS)
                 .mapToObj(i -> "k" + i)
-                .filter(context::owns)
+                .filter(state::owns)
                 .forEach(each -> state.of(each).schedule("", context.timestamp(), each + " add"));
           } else if (isFixed) {
             arrivals++;

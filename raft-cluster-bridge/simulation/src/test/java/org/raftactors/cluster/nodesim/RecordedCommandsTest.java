@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.ProposalResult;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Finding;
@@ -48,7 +51,77 @@ class RecordedCommandsTest {
     assertThat(node.countOf("a")).isEqualTo(3);
   }
 
-  private static void assertNotOwned(ProposalResult<?> result) {
+  @Test
+  void secondKey_isRefused_whenThePartitionHasIt() {
+    node.code =
+        (context, key, verb, state) -> {
+          try {
+            state.of(neighbourOf(key, context)).put("count", PlainCodecs.TEXT, "1");
+          } catch (KeyNotOwnedException e) {
+            // The refusal counts all the same.
+          }
+        };
+
+    assertNotOwned(node.propose("a", "add"));
+    assertNotOwned(node.ask(at -> at.propose("a add")));
+    assertNotOwned(
+        node.ask(at -> at.proposeAll("a", List.of("a add", "a add"), RequestId.forCommand("b"))));
+
+    assertThat(node.countOf("a")).isZero();
+  }
+
+  @Test
+  void secondKey_isAccepted_afterThePartitionHasConfirmedIt() {
+    List<String> confirmed = new ArrayList<>();
+    node.code =
+        (context, key, verb, state) -> {
+          String other = KEYS.stream().filter(state::owns).findFirst().orElseThrow();
+          state.of(other).put("count", PlainCodecs.TEXT, "7");
+          confirmed.add(other);
+        };
+
+    node.propose("a", "add").resultOrThrow();
+
+    assertThat(node.countOf(confirmed.get(0))).isEqualTo(7);
+  }
+
+  @Test
+  void query_isRefused_whenItChangesItsKey() {
+    node.code =
+        (context, key, verb, state) -> {
+          String other = neighbourOf(key, context);
+          node.queriedKey = any -> other;
+        };
+    node.propose("a", "add").resultOrThrow();
+
+    assertNotOwned(node.ask(at -> at.read("a", ReadLevel.LINEARIZABLE)));
+  }
+
+  @Test
+  void scheduledCommandWithASecondKey_waitsForTheFix() {
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("plan")) {
+            state.of(key).schedule("later", context.timestamp().plusSeconds(1), key + " add");
+          } else {
+            state.of(neighbourOf(key, context));
+          }
+        };
+    node.propose("a", "plan").resultOrThrow();
+    node.cluster.pass(10);
+    assertThat(node.countOf("a")).isZero();
+
+    node.code = (context, key, verb, state) -> {};
+    node.cluster.pass(120);
+
+    assertThat(node.countOf("a")).isEqualTo(1);
+  }
+
+  private static String neighbourOf(String key, ApplyContext context) {
+    return KEYS.stream().filter(it -> context.owns(it) && !it.equals(key)).findAny().orElseThrow();
+  }
+
+  private static void assertNotOwned(Object result) {
     assertThat(result)
         .isInstanceOfSatisfying(
             Rejection.class,

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.ProposalResult;
@@ -36,6 +37,9 @@ final class RecordingNode implements AutoCloseable {
 
   /** The application's code, which runs before every query. */
   Runnable beforeQuery = () -> {};
+
+  /** Gives the key whose count answers the query for a key. */
+  UnaryOperator<String> queriedKey = key -> key;
 
   private @Nullable RaftClient<String, String, String> client;
 
@@ -84,7 +88,7 @@ final class RecordingNode implements AutoCloseable {
     @Override
     public String query(String key, DiskState state) {
       node.orElseThrow().beforeQuery.run();
-      return count(key, state);
+      return count(node.orElseThrow().queriedKey.apply(key), state);
     }
 
     private static String count(String key, DiskState state) {

@@ -9,6 +9,6 @@ public final class SlowReads {
 
   /** Waits at the place where a command waits for the database. */
   public static void read(DiskState state, Runnable wait) {
-    ((Call) state).access.run(wait);
+    ((Call) ((OneKey) state).state).access.run(wait);
   }
 }

@@ -64,13 +64,6 @@ final class Call implements DiskState {
   /** Null unless the call runs on the draft of a state machine that records. */
   private @Nullable NewCalls newCalls;
 
-  private boolean touchedKey;
-  private long lastPosition;
-  private boolean touchedSecondPosition;
-
-  /** True once the application has asked which keys the partition has. */
-  private boolean askedForKeys;
-
   /** The thread of the call, or null after the call. No other thread can find itself here. */
   private @Nullable Thread thread;
 
@@ -152,21 +145,12 @@ final class Call implements DiskState {
 
   @Override
   public Rows of(String key) {
-    if (!isOwned(key)) {
+    if (!owns(key)) {
       KeyNotOwnedException refused = new KeyNotOwnedException(key);
       refusal = Objects.requireNonNullElse(refusal, refused);
       throw refused;
     }
-    long position = keySpace.position(key);
-    touchedSecondPosition |= touchedKey && position != lastPosition;
-    touchedKey = true;
-    lastPosition = position;
-    return new KeyRows(this, key, prefixOf(key, position));
-  }
-
-  /** Tells whether the call has touched keys that a split can separate, without a check. */
-  boolean reliesOnSharedPartition() {
-    return touchedSecondPosition && !askedForKeys;
+    return new KeyRows(this, key, prefixOf(key));
   }
 
   void recordIn(Changes record, @Nullable ValueCheck values, ApplyContext ofCommand) {
@@ -296,20 +280,12 @@ final class Call implements DiskState {
 
   @Override
   public boolean owns(String key) {
-    askedForKeys = true;
-    return isOwned(key);
-  }
-
-  private boolean isOwned(String key) {
     checkOpen();
     return owned.test(Objects.requireNonNull(key, "key"));
   }
 
   byte[] prefixOf(String key) {
-    return prefixOf(key, keySpace.position(key));
-  }
-
-  private byte[] prefixOf(String key, long position) {
+    long position = keySpace.position(key);
     return Layout.prefix(spaces.spaceOf(position), position, Text.encode(key));
   }
 
@@ -325,7 +301,6 @@ final class Call implements DiskState {
 
   private List<String> keysFrom(byte[] start, int limit) {
     checkOpen();
-    askedForKeys = true;
     if (limit < 1) {
       throw new IllegalArgumentException("limit = " + limit + ": must be at least 1");
     }

@@ -27,7 +27,6 @@ public final class DiskMachineFactory<C, Q, R>
 
   private final Leases leases;
   private final DiskMachine<C, Q, R> machine;
-  private final SecondKeyWarning secondKey = new SecondKeyWarning();
   private final boolean records;
   private final List<CallKind> kinds;
 
@@ -92,7 +91,7 @@ public final class DiskMachineFactory<C, Q, R>
       }
       StoredState stored = new StoredState(catalog, name, found, keySpace, results);
       RowsMachine<C, Q, R> made =
-          new RowsMachine<>(machine, leases, replica, access, stored, secondKey, records, kinds);
+          new RowsMachine<>(machine, leases, replica, access, stored, records, kinds);
       if (replica instanceof Post.Context host) {
         host.attach(made.post(), made.recorder());
       }

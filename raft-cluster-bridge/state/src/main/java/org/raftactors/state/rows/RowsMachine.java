@@ -3,6 +3,7 @@ package org.raftactors.state.rows;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -19,8 +20,10 @@ import org.raftactors.internal.actor.machine.FinalResults;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.internal.commands.calls.CallKind;
+import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
 import org.raftactors.state.storage.Reader;
 
 /**
@@ -41,7 +44,6 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private final StoredState stored;
   private final RowsPost post;
   private final RowsRecorder<C> recorder;
-  private final SecondKeyWarning secondKey;
   private @Nullable OpenBatch batch;
 
   /** Null while a batch is open, since that batch has taken the waiting rows over. */
@@ -61,17 +63,15 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       ReplicaContext replica,
       Access access,
       StoredState stored,
-      SecondKeyWarning secondKey,
       boolean records,
       List<CallKind> kinds) {
-    this.secondKey = secondKey;
     this.machine = machine;
     this.leases = leases;
     this.replica = replica;
     this.keySpace = replica.keySpace();
     this.access = access;
     this.stored = stored;
-    this.recorder = new RowsRecorder<>(this, machine, secondKey, records);
+    this.recorder = new RowsRecorder<>(this, machine, records);
     this.post =
         new RowsPost(
             replica,
@@ -124,7 +124,6 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       open.undoEntry(access);
       throw e;
     }
-    secondKey.check(call);
     context.wrote(open.endCommand(call.finalClock()));
     if (!mayHold(context, open.bytes())) {
       access.run(() -> open.spill(access.catalog().database(), stored));
@@ -145,16 +144,31 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
 
   @Override
   public R query(Q query) {
-    return read(call -> machine.query(query, call));
+    return read(
+        call -> withOneKey(call, host -> host.keyOfQuery(query), one -> machine.query(query, one)));
+  }
+
+  /** Runs a request that no other replica runs. With recording, it gets only its own key. */
+  <T> T withOneKey(
+      Call call, Function<Post.Context, Optional<String>> key, Function<DiskState, T> request) {
+    return recorder.records()
+        ? new OneKey(call, namedKey(key), false).run(request)
+        : request.apply(call);
+  }
+
+  private Optional<String> namedKey(Function<Post.Context, Optional<String>> key) {
+    try {
+      return replica instanceof Post.Context host ? key.apply(host) : Optional.empty();
+    } catch (RuntimeException e) {
+      return Optional.empty(); // A request that no client has routed need not suit the function.
+    }
   }
 
   /** It excludes {@link #writeWaiting}, whose timer bypasses any lock of a wrapper. */
   private synchronized <T extends @Nullable Object> T read(Function<Call, T> query) {
     KeyRange range = owned;
     Call call = call(key -> range == null || range.contains(key), null);
-    T result = call.run(state -> query.apply(call));
-    secondKey.check(call);
-    return result;
+    return call.run(state -> query.apply(call));
   }
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {

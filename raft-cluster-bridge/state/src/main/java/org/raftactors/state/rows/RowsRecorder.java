@@ -27,17 +27,11 @@ final class RowsRecorder<C> implements Recorder {
 
   private final RowsMachine<C, ?, ?> rows;
   private final DiskMachine<C, ?, ?> application;
-  private final SecondKeyWarning secondKey;
   private final boolean records;
 
-  RowsRecorder(
-      RowsMachine<C, ?, ?> rows,
-      DiskMachine<C, ?, ?> application,
-      SecondKeyWarning secondKey,
-      boolean records) {
+  RowsRecorder(RowsMachine<C, ?, ?> rows, DiskMachine<C, ?, ?> application, boolean records) {
     this.rows = rows;
     this.application = application;
-    this.secondKey = secondKey;
     this.records = records;
   }
 
@@ -170,8 +164,13 @@ final class RowsRecorder<C> implements Recorder {
       call.sendBy(
           (from, to, message) ->
               post.send(call, context, from, to, post.encodeMessage(call, to, message), hasCaller));
-      Object result = call.run(state -> application.apply(context, (C) command, state));
-      secondKey.check(call);
+      Object result =
+          call.run(
+              state ->
+                  rows.withOneKey(
+                      call,
+                      host -> context.target().or(() -> host.keyOf(command)),
+                      one -> application.apply(context, (C) command, one)));
       if (call.finalClock() != clock) {
         clock = call.finalClock();
         call.note(Changes.Kind.CLOCK, "", ByteBuffer.allocate(Long.BYTES).putLong(clock).array());

@@ -407,7 +407,12 @@ class RowsCallsTest {
   @Test
   void count_takesShortSteps_afterAStart() {
     leader.run(
-        state -> IntStream.range(0, 5_000).mapToObj(i -> state.of("k" + i).call("a")).toList());
+        state ->
+            IntStream.range(0, 5_000)
+                .mapToObj(i -> "k" + i)
+                .filter(state::owns)
+                .map(key -> state.of(key).call("a"))
+                .toList());
     leader.replica.close();
     leader = new CallingReplica(node, 1);
 

@@ -1,11 +1,13 @@
 package org.raftactors.internal.actor.machine.starting;
 
+import java.util.Optional;
 import org.raftactors.Codec;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
 import org.raftactors.StorageFailure;
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.post.Post;
@@ -31,6 +33,12 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   @Override
   public Codec<?> commands() {
     return blueprint.codecs().command();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The key function throws at a query of another type.
+  public Optional<String> keyOfQuery(Object query) {
+    return KeyedCodec.keyOf((Codec<Object>) blueprint.codecs().query(), query);
   }
 
   @Override

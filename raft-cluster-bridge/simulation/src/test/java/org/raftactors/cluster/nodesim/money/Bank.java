@@ -94,6 +94,12 @@ public final class Bank implements DiskMachine<String, String, String> {
     return account.replace(SHORT_LIVED_PREFIX, TWIN_PREFIX);
   }
 
+  /** Asks first, so that only a key of another partition is refused. */
+  private static Rows rowsOf(String key, DiskState state) {
+    var unused = state.owns(key);
+    return state.of(key);
+  }
+
   @Override
   public String apply(ApplyContext context, String command, DiskState state) {
     if (!has(command)) {
@@ -102,8 +108,8 @@ public final class Bank implements DiskMachine<String, String, String> {
       ofEntry.clear();
     }
     Order order = Order.parse(command);
-    Rows rows = state.of(keyOfBookings(order.account()));
-    Booking booking = book(context, order, state.of(order.account()), rows);
+    Rows rows = rowsOf(keyOfBookings(order.account()), state);
+    Booking booking = book(context, order, rowsOf(order.account(), state), rows);
     rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, rules.encode(booking));
     rows.put(LAST, PlainCodecs.TEXT, rules.encode(booking));
     if ((order.kind() == Kind.CREDIT || order.kind() == Kind.DEPOSIT)
@@ -167,8 +173,8 @@ public final class Bank implements DiskMachine<String, String, String> {
   /** Touches a key of another partition if there is one, and sends too large a message. */
   private static void refuseUnlessPermitted(Order order, DiskState state) {
     Rows rows = state.of(order.account());
-    if (state.of(keyOfBookings(order.account())).get(order.id(), PlainCodecs.TEXT).isEmpty()) {
-      accountsBeside(order.account()).forEach(state::of);
+    if (rowsOf(keyOfBookings(order.account()), state).get(order.id(), PlainCodecs.TEXT).isEmpty()) {
+      accountsBeside(order.account()).forEach(key -> rowsOf(key, state));
       rows.send(order.account(), order.account() + " ".repeat(64 << 10));
     }
   }
@@ -176,7 +182,7 @@ public final class Bank implements DiskMachine<String, String, String> {
   @Override
   public String query(String query, DiskState state) {
     return has(query)
-        ? state.of(keyOfBookings(query)).get(LAST, PlainCodecs.TEXT).orElse("")
+        ? rowsOf(keyOfBookings(query), state).get(LAST, PlainCodecs.TEXT).orElse("")
         : others.query(query, state);
   }
 }

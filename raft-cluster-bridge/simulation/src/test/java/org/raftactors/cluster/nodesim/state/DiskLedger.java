@@ -58,6 +58,7 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
     rows.put(
         String.valueOf(number), PlainCodecs.TEXT, changed ? entry.toUpperCase(Locale.ROOT) : entry);
     if (command.endsWith(Ledger.STRAYS)) {
+      var unused = state.owns(Ledger.STRAY_KEY); // So only other partitions refuse it.
       query(Ledger.STRAY_KEY, state); // A refusal must undo the row above.
     }
     String value = query(key, state);
