@@ -81,7 +81,7 @@ enum Code {
    * A replica also reports a replay that has written other rows than before its start.
    */
   STATES_DIFFER,
-  /** The node's replicas have refused commands that touched a key of another partition. */
+  /** The node's replicas have refused commands that touched a second key. */
   KEY_NOT_OWNED,
   /** Commands have thrown an exception at a recording leader within the last five minutes. */
   COMMANDS_FAILING,

@@ -130,7 +130,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.KEY_NOT_OWNED,
               "has refused, since its start, "
                   + Words.count(life.refusedEntries(), "command")
-                  + " that touched a key of another partition")
+                  + " that touched a second key")
           .figure("refused", life.refusedEntries())
           .report(
               "Correct the application, so that a command touches only the key that it is proposed"
