@@ -46,6 +46,7 @@ final class RealFiles implements FileOperations {
             PosixFiles.syncDirectory(each.getParent());
           });
     }
+    PosixFiles.restrict(directory); // A copy may have opened it to others.
   }
 
   @Override

@@ -128,7 +128,7 @@ public final class Snapshots implements Closeable {
       throws IOException {
     try (SnapshotStore store =
         StoreFactories.create(settings.snapshots().store()).open(system, settings, spec)) {
-      for (String name : store.names()) {
+      for (String name : ownNames(store)) {
         store.delete(name);
       }
       for (String draft : store.drafts()) {
@@ -161,7 +161,7 @@ public final class Snapshots implements Closeable {
           store.deleteDraft(draft);
         }
       }
-      for (String older : store.names()) {
+      for (String older : ownNames(store)) {
         if (older.compareTo(name) < 0) {
           store.delete(older);
         }
@@ -252,6 +252,15 @@ public final class Snapshots implements Closeable {
   }
 
   /** Sorts by position. */
+  /** Leaves out what somebody else has put there, such as a renamed copy of a snapshot. */
+  private static List<String> ownNames(SnapshotStore store) throws IOException {
+    return store.names().stream()
+        .filter(
+            name ->
+                name.matches("[0-9]{19}-[0-9]{19}") || Outvoted.among(List.of(name)).isPresent())
+        .toList();
+  }
+
   static String nameOf(LogPosition position) {
     return String.format(Locale.ROOT, "%019d-%019d", position.index(), position.term());
   }
@@ -265,7 +274,7 @@ public final class Snapshots implements Closeable {
   public Listing list() throws IOException {
     List<SnapshotInfo> usable = new ArrayList<>();
     List<UnusableSnapshotException> damaged = new ArrayList<>();
-    List<String> names = store.names();
+    List<String> names = ownNames(store);
     Outvoted verdict = Outvoted.among(names).orElse(null);
     for (String name : names) {
       if (verdict != null
@@ -498,7 +507,7 @@ public final class Snapshots implements Closeable {
       return deleted;
     }
     String oldest = counted.get(keep - 1).name();
-    for (String name : store.names()) {
+    for (String name : ownNames(store)) {
       if (name.compareTo(oldest) < 0) {
         store.delete(name);
         deleted.add(name);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,29 @@ class PruningTest {
     Fixtures.write(snapshots, 20, Fixtures.state(20, 200_000));
     snapshots.prune(2, 30);
     assertThat(kept()).containsExactly(30L, 20L);
+  }
+
+  @Test
+  void renamedCopy_isNeitherPrunedNorReportedAsDamage() throws IOException {
+    String name = Fixtures.write(snapshots, 10, Fixtures.state(10, 10)).name();
+    Path file = files(name).get(0);
+    Path copy = Files.copy(file, file.resolveSibling(name + "-copy.snapshot"));
+    Fixtures.write(snapshots, 20, Fixtures.state(20, 10));
+
+    snapshots.prune(1, 20);
+
+    assertThat(files(name)).containsExactly(copy);
+    assertThat(snapshots.list().damaged()).isEmpty();
+  }
+
+  @Test
+  void folder_isClosedToOthers_whenItIsOpenedAgain() throws IOException {
+    Path folder =
+        files(Fixtures.write(snapshots, 10, Fixtures.state(10, 10)).name()).get(0).getParent();
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    open();
+    assertThat(Files.getPosixFilePermissions(folder))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
   @Test

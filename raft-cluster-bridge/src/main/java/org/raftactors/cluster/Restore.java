@@ -58,7 +58,7 @@ public final class Restore {
    *
    * @param backup the file
    * @param storeDirectory value of {@code raft-actors.persistence.rocksdb.store.directory} for the
-   *     node; must be empty, or not exist
+   *     node; must hold no data of a node, and need not exist
    * @return the contents of the backup
    * @throws org.raftactors.backup.UnusableBackupException naming the part, the byte and the rule,
    *     if the backup is damaged: only the mark was written then
@@ -74,7 +74,7 @@ public final class Restore {
     NodeDirectory node = new NodeDirectory(storeDirectory);
     BackupContents contents = BackupFile.verify(backup);
     refuseData(node.store(), node.data());
-    refuseData(node.earlierSnapshots(), NodeDirectory.entries(node.earlierSnapshots()));
+    refuseData(node.earlierSnapshots(), NodeDirectory.clusters(node.earlierSnapshots()));
     for (RestoreArea area : List.of(node.restored(), node.earlierRestored())) {
       if (area.isFilled()) {
         if (BackupFile.look(area.file()).id().equals(contents.label().id())) {

@@ -22,6 +22,7 @@ import org.raftactors.fixtures.Layers;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 
 @ArchTag("long")
 @AnalyzeClasses(
@@ -59,10 +60,12 @@ class ArchitectureTest {
                       "org.raftactors.internal.network.link..",
                       "org.raftactors.persistence.rocksdb.internal..",
                       "org.rocksdb..")
-                  // Clients share the check of values with leaders.
+                  // Clients share the check of values with leaders, and nodes know the store's
+                  // files.
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
+                              OwnFiles.class,
                               ValueCheck.class,
                               CodecException.class,
                               CodecCalls.class,

@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +27,6 @@ record NodeOwner(Path store, Path snapshots, Path mark) {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeOwner.class);
 
-  /** The files that a store creates or replaces while it is open. */
-  private static final Pattern OF_THE_STORE =
-      Pattern.compile(
-          "CURRENT|LOG.*|(MANIFEST|OPTIONS)-\\d+|\\d+\\.(log|sst|blob).*|.*\\.segment.*");
-
-  private static final Pattern OF_THE_MARK = Pattern.compile("HIGH-WATER-MARK.*");
-  private static final Pattern OF_A_RECOVERY = Pattern.compile("c-" + Plan.PREFIX + ".*");
-
   /** Logs a failure instead of throwing it, since the recovery itself is not affected. */
   void restore() {
     // The node's user has created this file, and nothing replaces it.
@@ -42,9 +35,9 @@ record NodeOwner(Path store, Path snapshots, Path mark) {
       if (store.getFileSystem().supportedFileAttributeViews().contains("unix")
           && !isOfRoot(identity)) {
         PosixFileAttributes user = Files.readAttributes(identity, PosixFileAttributes.class);
-        give(store, OF_THE_STORE, user);
-        give(mark, OF_THE_MARK, user);
-        give(snapshots, OF_A_RECOVERY, user);
+        give(store, OwnFiles.ALL::includes, user);
+        give(mark, OwnFiles.MARKS::includes, user);
+        give(snapshots, name -> name.startsWith("c-" + Plan.PREFIX), user);
       }
     } catch (IOException e) {
       LOG.warn(
@@ -56,10 +49,10 @@ record NodeOwner(Path store, Path snapshots, Path mark) {
     }
   }
 
-  private static void give(Path directory, Pattern names, PosixFileAttributes user)
+  private static void give(Path directory, Predicate<String> names, PosixFileAttributes user)
       throws IOException {
     for (String name : NodeDirectory.entries(directory)) {
-      if (names.matcher(name).matches()) {
+      if (names.test(name)) {
         for (Path each : tree(directory.resolve(name))) {
           if (isOfRoot(each)) {
             PosixFileAttributeView view =

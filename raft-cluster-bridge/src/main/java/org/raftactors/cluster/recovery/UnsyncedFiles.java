@@ -12,6 +12,7 @@ import java.util.List;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.internal.support.util.PosixFiles;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class UnsyncedFiles {
   /** A node may have been killed between a write to a log or segment and its sync. */
   private static void syncStore(Path store) throws IOException {
     for (String name : NodeDirectory.entries(store)) {
-      if (name.endsWith(".log") || name.endsWith(".segment")) {
+      if (OwnFiles.LOGS.includes(name) || OwnFiles.SEGMENTS.includes(name)) {
         Path log = store.resolve(name);
         attempt(log, () -> syncContent(log));
       }

@@ -31,6 +31,9 @@ import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
+import org.raftactors.persistence.rocksdb.internal.files.Directories;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
+import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.snapshot.StateStorePurges;
@@ -70,6 +73,9 @@ class ArchitectureTest {
           FinalResults.class.getName(),
           EndedIds.class.getName(),
           FullCompaction.class.getName(),
+          Directories.class.getName(),
+          OwnFiles.class.getName(),
+          OwnerOnly.class.getName(),
           InvariantViolation.class.getName(),
           CallSource.class.getName(),
           LocalCalls.class.getName(),

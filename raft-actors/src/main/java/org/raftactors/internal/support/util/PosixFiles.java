@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,19 @@ public final class PosixFiles {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
         }
         : new FileAttribute<?>[0];
+  }
+
+  /** Removes the rights of the group and of others, where the file system allows that. */
+  public static void restrict(Path file) {
+    try {
+      Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
+      if (rights.removeIf(right -> !right.name().startsWith("OWNER"))
+          && !Files.isSymbolicLink(file)) {
+        Files.setPosixFilePermissions(file, rights);
+      }
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.debug("{} keeps its permissions: {}", file, e.toString());
+    }
   }
 
   /** Makes the names in a directory durable. Other systems do so without a sync. */

@@ -257,16 +257,19 @@ class BackupAndRestoreTest {
     for (String name : List.of("n1", "n1-snapshots")) {
       Path data = Files.createDirectories(directory.resolve(name));
       Files.createDirectories(directory.resolve("n1")); // empty is fine
-      Files.writeString(data.resolve("something"), "x");
+      String own = name.equals("n1") ? "000004.log" : "c-old";
+      Files.createDirectory(data.resolve(own));
+      Files.writeString(data.resolve("service.log"), "foreign");
       assertThatThrownBy(() -> restore("n1"))
           .isInstanceOf(RestoreRefusedException.class)
           .hasMessageContaining(data.toString())
-          .hasMessageContaining("something")
+          .hasMessageContaining(own)
           .hasMessageContaining("empty directories only");
       assertThat(restored("n1").resolve("backup")).doesNotExist();
-      Files.delete(data.resolve("something"));
+      Files.delete(data.resolve(own));
     }
     restore("n1");
+    assertThat(directory.resolve("n1/service.log")).hasContent("foreign");
   }
 
   @Test

@@ -3,14 +3,19 @@ package org.raftactors.state.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.raftactors.persistence.rocksdb.internal.files.Directories;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
+import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 
 /**
  * The folders of a state store. A database changes its role by one durable renaming, and is renamed
@@ -42,31 +47,27 @@ record Folders(Path root) {
   /** Makes the folders for an opening, and finishes a deletion that was interrupted. */
   void prepare() throws IOException {
     if (!Files.isDirectory(root)) {
-      if (isPosix()) {
-        Files.createDirectories(
-            root,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } else {
-        Files.createDirectories(root);
-      }
+      Files.createDirectories(root, Directories.permissions("rwx------"));
       sync(root.resolve(".."));
     }
-    delete(trash());
+    emptyTrash();
     if (!Files.isDirectory(current())) {
-      Files.createDirectory(current());
+      Files.createDirectory(current(), Directories.permissions("rwx------"));
       sync(root);
     }
+    // Another user may have made the root, which keeps its permissions.
+    List.of(current(), damaged(), loads()).forEach(OwnerOnly::restrict);
   }
 
   /** RocksDB would take data files without the file CURRENT for leftovers, and delete them. */
   boolean isHeadless() throws IOException {
     return Files.notExists(current().resolve("CURRENT"))
-        && tree(current()).stream().anyMatch(file -> file.toString().endsWith(".sst"));
+        && !OwnFiles.TABLES.in(current()).isEmpty();
   }
 
   void emptyLoads() throws IOException {
-    delete(loads());
-    Files.createDirectory(loads());
+    deleteOwn(loads());
+    Files.createDirectories(loads(), Directories.permissions("rwx------"));
   }
 
   void setAside() throws IOException {
@@ -78,10 +79,46 @@ record Folders(Path root) {
   }
 
   void discard(Path database) throws IOException {
-    delete(trash());
+    Path free = emptyTrash();
     if (Files.exists(database)) {
-      rename(database, trash());
-      delete(trash());
+      rename(database, free);
+      deleteOwn(free);
+    }
+  }
+
+  /** Tells whether a database was set aside, and is not yet deleted. */
+  boolean keepsDiscarded() {
+    String[] names = trash().toFile().list((folder, name) -> OwnFiles.DATA.includes(name));
+    return Files.exists(damaged()) || (names != null && names.length > 0);
+  }
+
+  /** Returns a name for the trash that is free, because foreign files keep their folder. */
+  private Path emptyTrash() throws IOException {
+    Path folder = trash();
+    for (int i = 1; !deleteOwn(folder); i++) {
+      folder = root.resolve("trash-" + i);
+    }
+    return folder;
+  }
+
+  /** Deletes the files of a database or of loads, and tells whether their folder is gone too. */
+  private static boolean deleteOwn(Path folder) throws IOException {
+    if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+      return !Files.exists(folder, LinkOption.NOFOLLOW_LINKS);
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+      for (Path file : files) {
+        String name = String.valueOf(file.getFileName());
+        if (OwnFiles.ALL.includes(name) || name.matches("[0-9]+\\.load")) {
+          delete(file);
+        }
+      }
+    }
+    try {
+      Files.delete(folder);
+      return true;
+    } catch (DirectoryNotEmptyException foreignFiles) {
+      return false;
     }
   }
 

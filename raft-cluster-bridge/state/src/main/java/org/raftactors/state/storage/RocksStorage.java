@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -214,10 +213,9 @@ public final class RocksStorage implements Storage {
     Supplier<String> rows = Objects.requireNonNull(database).purge();
     return () -> {
       String waitsFor = rows.get();
-      for (Path kept : List.of(folders.damaged(), folders.trash())) {
-        if (waitsFor.isEmpty() && Files.exists(kept)) {
-          throw Fault.OTHER.failure("The state store keeps a damaged database in " + kept, null);
-        }
+      if (waitsFor.isEmpty() && folders.keepsDiscarded()) {
+        throw Fault.OTHER.failure(
+            "The state store keeps a damaged database in " + folders.root(), null);
       }
       return waitsFor;
     };

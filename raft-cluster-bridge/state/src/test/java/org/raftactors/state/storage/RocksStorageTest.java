@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -318,7 +319,7 @@ class RocksStorageTest {
     long first = Folders.bytes(settings.directory().resolve("damaged"));
     storage.open().close();
     storage.setAside();
-    Files.createDirectories(settings.directory().resolve("trash/left-by-a-crash"));
+    Files.createDirectories(settings.directory().resolve("trash/000007.sst"));
     database = storage.open();
 
     assertThat(storage.keepsDamaged()).isTrue();
@@ -327,6 +328,39 @@ class RocksStorageTest {
     assertThat(storage.keepsDamaged()).isFalse();
     assertThat(files("", "").stream().map(each -> each.getFileName().toString()))
         .containsExactlyInAnyOrder("current", "loads");
+  }
+
+  @Test
+  void foreignFiles_outliveTheDeletionOfADatabase() throws IOException {
+    database.close();
+    List<Path> foreign = new ArrayList<>();
+    for (String name : List.of("trash/notes.txt", "loads/notes.txt")) {
+      Path file = settings.directory().resolve(name);
+      Files.createDirectories(file.getParent());
+      foreign.add(Files.writeString(file, "foreign"));
+    }
+    storage.setAside();
+    database = storage.open();
+    storage.deleteDamaged();
+
+    assertThat(storage.keepsDamaged()).isFalse();
+    foreign.forEach(file -> assertThat(file).hasContent("foreign"));
+  }
+
+  @Test
+  void folders_areClosedToOthers_inARootThatStaysOpen() throws IOException {
+    database.close();
+    var open = PosixFilePermissions.fromString("rwxr-xr-x");
+    for (String name : List.of("", "current", "loads")) {
+      Files.setPosixFilePermissions(settings.directory().resolve(name), open);
+    }
+    database = storage.open();
+
+    assertThat(Files.getPosixFilePermissions(settings.directory())).isEqualTo(open);
+    for (String name : List.of("current", "loads")) {
+      assertThat(Files.getPosixFilePermissions(settings.directory().resolve(name)))
+          .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
   }
 
   @Test

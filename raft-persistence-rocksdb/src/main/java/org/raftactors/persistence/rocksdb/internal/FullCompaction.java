@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.files.Directories;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -58,6 +59,7 @@ public final class FullCompaction {
       for (Path file : files.toList()) {
         Matcher name = DATA.matcher(file.getFileName().toString());
         if (name.matches()
+            && OwnFiles.ALL.includes(name.group())
             && (name.group(2).equals("sst") || Long.parseLong(name.group(1)) < firstLog)) {
           old.add(name.group(1) + "." + name.group(2));
         }

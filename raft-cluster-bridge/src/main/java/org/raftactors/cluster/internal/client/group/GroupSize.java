@@ -34,6 +34,7 @@ public final class GroupSize {
         Files.write(own, new byte[0]);
         PosixFiles.syncDirectory(directory);
       }
+      PosixFiles.restrict(own);
     } catch (IOException e) {
       throw new UncheckedIOException("group '" + group + "' cannot write to " + directory, e);
     }

@@ -7,9 +7,11 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.FullDisk;
+import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -60,10 +62,12 @@ final class NamelessFile implements SnapshotStore.Content {
         room,
         FileChannel.open(
             directory.resolve("borrowed-" + process.nextNumber() + ".tmp"),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE));
+            Set.of(
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE),
+            PosixFiles.permissions("rw-------")));
   }
 
   /** Adds bytes at the end. */

@@ -25,6 +25,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.SnapshotOwners;
+import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.snapshot.LocalSnapshotStore;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -70,6 +71,7 @@ public final class EndedReplicas implements ReplicaEnding {
     this.self = self;
     this.file = store.resolve("ended-replicas");
     this.earlier = read(file);
+    PosixFiles.restrict(file);
     earlier.forEach(EndedIds.get(system)::add);
   }
 
@@ -146,6 +148,7 @@ public final class EndedReplicas implements ReplicaEnding {
           replica.persistenceId() + LAST_WORD + "\n",
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
+      PosixFiles.restrict(file);
     } catch (IOException e) {
       LOG.warn(
           "{} cannot be written, so the next start deletes {}/{} once more: {}",

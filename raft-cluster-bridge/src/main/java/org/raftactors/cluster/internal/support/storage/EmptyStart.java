@@ -99,18 +99,11 @@ public final class EmptyStart {
   }
 
   private static void refuseSnapshots(String self, Path store, Path snapshots) throws IOException {
-    List<String> clusters = clusters(snapshots);
+    List<String> clusters = NodeDirectory.clusters(snapshots);
     if (!clusters.isEmpty()) {
       throw new NodeStartException(
           "node %s finds no store in %s, but %s holds what it had in a cluster before (%s). Its data was lost, or the directory is not the right one, for instance because its volume is not mounted: correct that, or restore the directory as it was last. Only if that cluster is given up and a new one is to be created, remove %s, too"
               .formatted(self, store.toAbsolutePath(), snapshots, clusters, snapshots));
     }
-  }
-
-  /** The directories of clusters among snapshots. */
-  private static List<String> clusters(Path snapshots) throws IOException {
-    return NodeDirectory.entries(snapshots).stream()
-        .filter(name -> name.startsWith("c-") && !Files.isRegularFile(snapshots.resolve(name)))
-        .toList();
   }
 }

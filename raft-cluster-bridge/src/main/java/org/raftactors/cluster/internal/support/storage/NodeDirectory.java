@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.util.FullDisk;
 import org.raftactors.internal.support.util.PosixFiles;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 
 /**
  * The layout of a node's files. All of them are below one directory, that of the store: the store's
@@ -93,14 +94,30 @@ public record NodeDirectory(Path store) {
    * @throws IOException if it cannot be listed
    */
   public List<String> data() throws IOException {
-    List<String> found = new ArrayList<>(entries(store));
-    found.remove(RESTORED);
-    for (String mayBeMounted : List.of(SNAPSHOTS, STATE)) {
-      if (found.contains(mayBeMounted) && entries(store.resolve(mayBeMounted)).isEmpty()) {
-        found.remove(mayBeMounted);
+    List<String> found = new ArrayList<>();
+    for (String name : entries(store)) {
+      Path entry = store.resolve(name);
+      // A store one level down shows that the node has another directory than this one.
+      if (OwnFiles.ALL.includes(name)
+          || (name.equals(SNAPSHOTS) && !clusters(entry).isEmpty())
+          || (name.equals(STATE) && hasState())
+          || Files.exists(entry.resolve("CURRENT"))) {
+        found.add(name);
       }
     }
     return found;
+  }
+
+  /** Tells whether the state on disk has a database, which may be damaged. */
+  public boolean hasState() throws IOException {
+    return entries(state()).stream().anyMatch(List.of("current", "damaged")::contains);
+  }
+
+  /** Lists the directories of clusters in a directory of snapshots. */
+  public static List<String> clusters(Path snapshots) throws IOException {
+    return entries(snapshots).stream()
+        .filter(name -> name.startsWith("c-") && !Files.isRegularFile(snapshots.resolve(name)))
+        .toList();
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.internal.support.storage;
 
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -75,6 +76,10 @@ public record RestoreArea(Path directory) {
       Files.delete(mark());
     }
     Files.deleteIfExists(file());
-    Files.deleteIfExists(directory);
+    try {
+      Files.deleteIfExists(directory);
+    } catch (DirectoryNotEmptyException e) {
+      // It holds files that are not the node's.
+    }
   }
 }

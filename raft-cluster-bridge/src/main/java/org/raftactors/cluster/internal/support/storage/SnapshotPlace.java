@@ -29,6 +29,7 @@ final class SnapshotPlace {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPlace.class);
 
   private static final String SNAPSHOT = ".snapshot";
+  private static final String DRAFT = ".draft";
 
   /** The name of a cluster's directory begins so. */
   private static final String CLUSTER = "c-";
@@ -91,7 +92,7 @@ final class SnapshotPlace {
           requireAccess(each);
         }
         for (String file : NodeDirectory.entries(mine)) {
-          if (!Files.isReadable(mine.resolve(file))) {
+          if (isOwn(file) && !Files.isReadable(mine.resolve(file))) {
             throw unusable(mine.resolve(file), "the user of this process may not read it", null);
           }
         }
@@ -99,6 +100,10 @@ final class SnapshotPlace {
     } catch (IOException e) {
       throw unusable(place, NodeDirectory.describe(e), e);
     }
+  }
+
+  private static boolean isOwn(String file) {
+    return file.endsWith(SNAPSHOT) || file.endsWith(DRAFT);
   }
 
   private static void requireAccess(Path place) {
@@ -183,7 +188,7 @@ final class SnapshotPlace {
         merge(from.resolve(name), to.resolve(name));
       }
       Files.delete(from);
-    } else if (!from.toString().endsWith(SNAPSHOT) || Files.mismatch(from, to) < 0) {
+    } else if (from.toString().endsWith(DRAFT) || Files.mismatch(from, to) < 0) {
       Files.delete(from); // the same, or a part of a transfer that will be repeated
     } else {
       Path aside = to.getFileSystem().getPath(to + ".other");

@@ -13,6 +13,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
 import org.raftactors.persistence.rocksdb.internal.files.GradualDeletion;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
+import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.format.Batch;
@@ -125,6 +127,7 @@ public final class Database implements AutoCloseable {
     UnfinishedCreation.remove(settings);
     DirectoryCheck.refuseUnusable(settings);
     ForeignDatabaseCheck.refuseForeign(settings, COLUMN_FAMILIES);
+    OwnerOnly.restrictAll(settings.markDirectory(), OwnFiles.MARKS);
     try {
       return openOnce(settings, memory);
     } catch (RocksDbStoreException e) {
@@ -132,6 +135,8 @@ public final class Database implements AutoCloseable {
         return openOnce(settings, memory);
       }
       throw e;
+    } finally {
+      OwnerOnly.restrictAll(settings.directory(), OwnFiles.ALL);
     }
   }
 
@@ -480,6 +485,7 @@ public final class Database implements AutoCloseable {
       options.close();
       if (gradualDeletion != null) {
         gradualDeletion.close();
+        OwnerOnly.restrictAll(directory, OwnFiles.ALL);
       }
     } finally {
       lock.writeLock().unlock();

@@ -4,11 +4,11 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Properties;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
-import org.raftactors.persistence.rocksdb.internal.segments.SegmentDirectory;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.ColumnFamilyOptions;
@@ -135,10 +135,7 @@ public final class DatabaseOptions {
   /** The form is known only after the opening. A store gets its mark after its first segment. */
   private static boolean mayHaveSegments(StoreSettings settings) {
     String[] segments =
-        settings
-            .directory()
-            .toFile()
-            .list((folder, name) -> name.endsWith(SegmentDirectory.SUFFIX));
+        settings.directory().toFile().list((folder, name) -> OwnFiles.SEGMENTS.includes(name));
     return segments == null
         || segments.length > 0
         || settings.form() == StoreSettings.Form.SEGMENTS

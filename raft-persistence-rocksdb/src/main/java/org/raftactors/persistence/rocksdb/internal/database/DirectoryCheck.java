@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +20,18 @@ import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
 import org.raftactors.persistence.rocksdb.internal.files.Directories;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
-import org.raftactors.persistence.rocksdb.internal.segments.SegmentDirectory;
 
 /** Looks at the data directory before RocksDB does, for clearer errors and one safer refusal. */
 public final class DirectoryCheck {
+
+  /** The names that RocksDB deletes if the database does not need the file. */
+  private static final String OF_ROCKSDB =
+      "[0-9]+\\.(log|sst|ldb|blob|dbtmp)|(MANIFEST|OPTIONS)-[0-9]+|LOG\\.old(\\.[0-9].*)?|.*\\.trash";
+
+  private static final long MOST_UNUSED_NUMBERS = 10_000;
 
   private DirectoryCheck() {}
 
@@ -93,12 +100,56 @@ public final class DirectoryCheck {
   static void refuseUnusable(StoreSettings settings) {
     try {
       refuseEmptyMountPoint(settings.directory(), settings.markDirectory());
+      refuseMistakable(settings.directory());
     } catch (IOException e) {
       throw failure(settings, "cannot be listed", e);
     }
     DamageFlag.refuseIfRaised(settings.directory());
     refuseHeadless(settings);
     RecycledFragments.refuseInManifest(settings.directory());
+  }
+
+  /**
+   * Refuses a foreign file that RocksDB would take for its own and delete, which no option
+   * prevents. A log that is named after a date has a number far beyond those of the database's
+   * other files.
+   */
+  private static void refuseMistakable(Path directory) throws IOException {
+    List<String> names;
+    try (Stream<Path> files = Files.list(directory)) {
+      names = files.map(file -> String.valueOf(file.getFileName())).toList();
+    }
+    long newest =
+        names.stream()
+            .filter(name -> name.matches("MANIFEST-[0-9]{1,18}") || OwnFiles.TABLES.includes(name))
+            .mapToLong(DirectoryCheck::number)
+            .max()
+            .orElse(0);
+    for (String name : names) {
+      Path file = directory.resolve(name);
+      if (OwnFiles.LOGS.includes(name)
+          ? number(name) > newest + MOST_UNUSED_NUMBERS && isText(file)
+          : name.matches(OF_ROCKSDB) && !OwnFiles.ALL.includes(name) && !Files.isDirectory(file)) {
+        throw StoreErrors.error(
+            Reason.DIRECTORY,
+            directory,
+            "The file %s does not belong to the store, but RocksDB would delete it because of its name. Rename it, or move it out of the data directory."
+                .formatted(file),
+            null);
+      }
+    }
+  }
+
+  private static long number(String name) {
+    return Long.parseLong(name.replaceAll("[^0-9]", ""));
+  }
+
+  /** The first record of RocksDB's log has a zero within its first bytes. */
+  private static boolean isText(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      String start = new String(in.readNBytes(64), ISO_8859_1);
+      return !start.isEmpty() && start.indexOf(0) < 0;
+    }
   }
 
   /**
@@ -110,14 +161,11 @@ public final class DirectoryCheck {
         || Files.exists(directory.resolve("IDENTITY"))) {
       return;
     }
-    List<String> names;
-    try (Stream<Path> files = Files.list(directory)) {
-      names = files.map(file -> String.valueOf(file.getFileName())).toList();
-    }
     // A copy of a store may lack IDENTITY, which RocksDB then writes again.
     boolean isStore =
-        names.stream().anyMatch(name -> name.startsWith("OPTIONS-") || name.equals(MarkFile.FILE))
-            || (names.stream().anyMatch(DirectoryCheck::isData)
+        !OwnFiles.OPTIONS.in(directory).isEmpty()
+            || Files.exists(directory.resolve(MarkFile.FILE))
+            || (!OwnFiles.DATA.in(directory).isEmpty()
                 && Files.exists(markDirectory.resolve(MarkFile.FILE)));
     if (!isStore) {
       throw StoreErrors.error(
@@ -138,15 +186,16 @@ public final class DirectoryCheck {
     if (Files.exists(directory.resolve("CURRENT"))) {
       return;
     }
-    try (Stream<Path> files = Files.list(directory)) {
+    try {
       Path mark = settings.markDirectory().resolve(MarkFile.FILE);
-      if (Files.exists(mark) || files.anyMatch(file -> isData(file.getFileName().toString()))) {
+      List<Path> found = Files.exists(mark) ? List.of(mark) : OwnFiles.DATA.in(directory);
+      if (!found.isEmpty()) {
         throw StoreErrors.verdict(
             directory,
             new StoreVerdict(
                 Kind.OTHER_STORE,
-                "it has no file CURRENT, but there are data files or "
-                    + mark
+                "it has no file CURRENT, but there is "
+                    + found.get(0)
                     + ", so it is not a new store; its database is lost"));
       }
     } catch (IOException e) {
@@ -161,10 +210,6 @@ public final class DirectoryCheck {
     return name.matches("MANIFEST-[0-9]+")
         ? Optional.of(directory.resolve(name))
         : Optional.empty();
-  }
-
-  static boolean isData(String name) {
-    return name.endsWith(".sst") || name.endsWith(".log") || name.endsWith(SegmentDirectory.SUFFIX);
   }
 
   private static RocksDbStoreException failure(

@@ -3,6 +3,7 @@ package org.raftactors.persistence.rocksdb.internal.database;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the background work of an open database within the space that writes can spare. RocksDB
  * refuses a compaction whose input is larger than that space, and tries again each second. The
  * limit follows the disk on a thread of its own, because all other threads may wait for RocksDB.
+ * That thread also closes the new files of RocksDB to other users.
  */
 public final class Headroom implements SegmentKeeper.Room {
 
@@ -141,7 +143,9 @@ public final class Headroom implements SegmentKeeper.Room {
   }
 
   private void run() {
+    OwnerOnly rights = new OwnerOnly(settings.directory());
     while (!stopped) {
+      rights.follow();
       try {
         database.gradualDeletion().follow(pressed ? 0 : spareBytes());
         adjust(false);

@@ -4,18 +4,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.internal.files.BatchEnd;
 import org.raftactors.persistence.rocksdb.internal.files.LogScan;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.files.TornEnds;
@@ -139,11 +137,6 @@ public final class LogCheck {
   }
 
   public static List<Path> logs(Path directory) throws IOException {
-    List<Path> logs = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-      files.forEach(logs::add);
-    }
-    logs.sort(Comparator.comparing(log -> log.getFileName().toString()));
-    return logs;
+    return OwnFiles.LOGS.in(directory);
   }
 }

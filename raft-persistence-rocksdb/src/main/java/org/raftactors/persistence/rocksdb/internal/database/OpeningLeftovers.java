@@ -2,14 +2,12 @@ package org.raftactors.persistence.rocksdb.internal.database;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +23,6 @@ final class OpeningLeftovers {
 
   private static final Logger LOG = LoggerFactory.getLogger(OpeningLeftovers.class);
 
-  private static final String DATA_FILES = "*.sst";
-  private static final String OLD_INFO_LOGS = "LOG.old.*";
-
   private final Path directory;
   private final String manifest;
   private final Set<Path> before;
@@ -42,7 +37,7 @@ final class OpeningLeftovers {
   static OpeningLeftovers before(Path directory) {
     try {
       return new OpeningLeftovers(
-          directory, manifest(directory), new HashSet<>(files(directory, DATA_FILES)));
+          directory, manifest(directory), new HashSet<>(OwnFiles.TABLES.in(directory)));
     } catch (IOException e) {
       LOG.debug("Nothing of {} will be removed.", directory, e);
       return new OpeningLeftovers(directory, "", Set.of());
@@ -60,14 +55,13 @@ final class OpeningLeftovers {
 
   private void removeAlone() throws IOException {
     if (!manifest.isEmpty() && manifest.equals(manifest(directory))) {
-      for (Path file : files(directory, DATA_FILES)) {
+      for (Path file : OwnFiles.TABLES.in(directory)) {
         if (!before.contains(file)) {
           Files.delete(file);
         }
       }
     }
-    List<Path> infoLogs = files(directory, OLD_INFO_LOGS);
-    Collections.sort(infoLogs); // by time
+    List<Path> infoLogs = OwnFiles.OLD_INFO_LOGS.in(directory); // by time
     for (Path file :
         infoLogs.subList(0, Math.max(0, infoLogs.size() - DatabaseOptions.INFO_LOG_FILES))) {
       Files.delete(file);
@@ -82,13 +76,5 @@ final class OpeningLeftovers {
     }
     String name = Files.readString(current, StandardCharsets.UTF_8).strip();
     return name + " " + Files.size(directory.resolve(name));
-  }
-
-  private static List<Path> files(Path directory, String pattern) throws IOException {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, pattern)) {
-      found.forEach(files::add);
-    }
-    return files;
   }
 }

@@ -16,6 +16,7 @@ import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
 import org.raftactors.persistence.rocksdb.internal.files.LogScan;
 import org.raftactors.persistence.rocksdb.internal.files.MarkCheck;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.TornEnds;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
@@ -73,7 +74,7 @@ public final class ReadOnlyChecks {
     if (last != null && lastScan != null && lastScan.isTorn()) {
       noteTornEnd(last, lastScan);
     }
-    for (Path end : TornEnds.files(directory, TornEnds.UNREADABLE)) {
+    for (Path end : OwnFiles.UNREADABLE_ENDS.in(directory)) {
       mayLackItsEnd = true;
       problems.add(
           new Problem(

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.slf4j.Logger;
@@ -57,10 +57,6 @@ final class UnfinishedCreation {
         || Files.exists(settings.markDirectory().resolve(MarkFile.FILE))) {
       return false;
     }
-    try (Stream<Path> files = Files.list(settings.directory())) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .noneMatch(DirectoryCheck::isData);
-    }
+    return OwnFiles.DATA.in(settings.directory()).isEmpty();
   }
 }

@@ -37,7 +37,7 @@ public final class Directories {
     if (parent != null) {
       create(parent);
     }
-    Files.createDirectories(path, ownerOnly());
+    Files.createDirectories(path, permissions("rwx------"));
     sync(parent);
   }
 
@@ -87,10 +87,11 @@ public final class Directories {
     }
   }
 
-  private static FileAttribute<?>[] ownerOnly() {
+  /** Returns the attributes that create a file with permissions such as {@code rw-------}. */
+  public static FileAttribute<?>[] permissions(String permissions) {
     return POSIX
         ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
         }
         : new FileAttribute<?>[0];
   }

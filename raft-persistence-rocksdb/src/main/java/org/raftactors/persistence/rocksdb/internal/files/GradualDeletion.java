@@ -111,7 +111,7 @@ public final class GradualDeletion implements AutoCloseable {
   }
 
   private static File[] waiting(Path directory) {
-    File[] files = directory.toFile().listFiles((folder, name) -> name.endsWith(SUFFIX));
+    File[] files = directory.toFile().listFiles((folder, name) -> OwnFiles.TRASH.includes(name));
     return files == null ? new File[0] : files;
   }
 

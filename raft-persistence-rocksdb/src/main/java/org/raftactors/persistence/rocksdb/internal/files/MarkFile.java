@@ -54,7 +54,7 @@ public final class MarkFile implements AutoCloseable {
   /** Creates the file with a first mark, durably. */
   public static void create(Path file, Path unfinished, Mark first) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(
+        OwnerOnly.open(
             unfinished,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,

@@ -6,11 +6,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,7 +62,7 @@ public final class RocksDbFormat {
    */
   public static Optional<String> refusal(Path directory) {
     TreeMap<Integer, Path> samples = new TreeMap<>();
-    files(directory, "*.sst").forEach(file -> samples.putIfAbsent(formatOf(file), file));
+    files(directory, OwnFiles.TABLES).forEach(file -> samples.putIfAbsent(formatOf(file), file));
     for (var sample : samples.tailMap(WRITTEN, false).descendingMap().entrySet()) {
       int format = sample.getKey();
       if ((!isDamaged(format) || laterWriter(directory).isPresent())
@@ -166,7 +163,7 @@ public final class RocksDbFormat {
 
   /** Each opening that succeeds writes its version into a new file of options. */
   private static Optional<RocksDbVersion> laterWriter(Path directory) {
-    return files(directory, "OPTIONS-*[0-9]").stream()
+    return files(directory, OwnFiles.OPTIONS).stream()
         .flatMap(file -> writerOf(file).stream())
         .reduce((one, other) -> one.isBefore(other) ? other : one)
         .filter(RocksDbVersion.running()::isBefore);
@@ -184,13 +181,11 @@ public final class RocksDbFormat {
     }
   }
 
-  private static List<Path> files(Path directory, String pattern) {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, pattern)) {
-      found.forEach(files::add);
-      return files;
-    } catch (IOException | DirectoryIteratorException e) {
-      return files;
+  private static List<Path> files(Path directory, OwnFiles kind) {
+    try {
+      return kind.in(directory);
+    } catch (IOException e) {
+      return List.of();
     }
   }
 

@@ -2,12 +2,9 @@ package org.raftactors.persistence.rocksdb.internal.files;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -28,8 +25,6 @@ public final class TornEnds {
   static final String SHORT = ".torn";
   public static final String UNREADABLE = ".unreadable";
 
-  private static final String ANY = "{" + SHORT + "," + UNREADABLE + "}";
-
   private static final Logger LOG = LoggerFactory.getLogger(TornEnds.class);
 
   private static final int MOST_UNREADABLE = 3;
@@ -40,7 +35,7 @@ public final class TornEnds {
   public static void keep(Path log, FileChannel from, long at, boolean isShort) throws IOException {
     Path kept = log.resolveSibling(log.getFileName() + (isShort ? SHORT : UNREADABLE));
     try (FileChannel to =
-        FileChannel.open(
+        OwnerOnly.open(
             kept,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
@@ -61,7 +56,7 @@ public final class TornEnds {
    */
   public static void refuseLoss(Path directory, long last) {
     try {
-      for (Path end : files(directory, ANY)) {
+      for (Path end : OwnFiles.ENDS.in(directory)) {
         refuseLoss(directory, last, end);
       }
     } catch (IOException e) {
@@ -90,10 +85,10 @@ public final class TornEnds {
    */
   public static String settle(Path directory) {
     try {
-      for (Path end : files(directory, SHORT)) {
+      for (Path end : OwnFiles.SHORT_ENDS.in(directory)) {
         Files.delete(end);
       }
-      List<Path> unreadable = files(directory, UNREADABLE);
+      List<Path> unreadable = OwnFiles.UNREADABLE_ENDS.in(directory);
       int surplus = Math.max(0, unreadable.size() - MOST_UNREADABLE);
       for (Path end : unreadable.subList(0, surplus)) {
         Files.delete(end);
@@ -111,7 +106,7 @@ public final class TornEnds {
   /** Nothing is missing. */
   public static void drop(Path directory) {
     try {
-      for (Path end : files(directory, UNREADABLE)) {
+      for (Path end : OwnFiles.UNREADABLE_ENDS.in(directory)) {
         Files.deleteIfExists(end);
       }
     } catch (IOException e) {
@@ -125,15 +120,5 @@ public final class TornEnds {
         directory,
         "What was cut off a log in %s cannot be read or deleted (%s).".formatted(directory, cause),
         cause);
-  }
-
-  /** By the number of the log. */
-  public static List<Path> files(Path directory, String suffix) throws IOException {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.log" + suffix)) {
-      found.forEach(files::add);
-    }
-    Collections.sort(files);
-    return files;
   }
 }

@@ -10,14 +10,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.persistence.rocksdb.internal.files.Directories;
 import org.raftactors.persistence.rocksdb.internal.files.FreeSpace;
+import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 
 /** The files of a real directory. */
 public record LocalFiles(Path directory) implements SegmentFiles {
@@ -57,13 +57,13 @@ public record LocalFiles(Path directory) implements SegmentFiles {
 
   @Override
   public Open open(String name, Mode mode) {
-    Set<StandardOpenOption> options =
+    OpenOption[] options =
         switch (mode) {
-          case READ -> Set.of(READ);
-          case WRITE -> Set.of(WRITE);
-          case CREATE -> Set.of(WRITE, CREATE, TRUNCATE_EXISTING);
+          case READ -> new OpenOption[] {READ};
+          case WRITE -> new OpenOption[] {WRITE};
+          case CREATE -> new OpenOption[] {WRITE, CREATE, TRUNCATE_EXISTING};
         };
-    return new Channel(call(() -> FileChannel.open(directory.resolve(name), options)));
+    return new Channel(call(() -> OwnerOnly.open(directory.resolve(name), options)));
   }
 
   @Override

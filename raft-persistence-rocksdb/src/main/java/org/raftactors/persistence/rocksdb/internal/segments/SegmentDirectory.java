@@ -5,9 +5,8 @@ import java.nio.file.Path;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.raftactors.persistence.rocksdb.internal.files.GradualDeletion;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 
 /**
  * Names, creates and opens the segment files of a store. The name of a segment is its generation,
@@ -17,12 +16,8 @@ public record SegmentDirectory(SegmentFiles files, UUID storeId) {
 
   public static final String SUFFIX = ".segment";
 
-  /** Ends the name of a freed segment. RocksDB deletes such files after it has opened. */
-  static final String FREED = SUFFIX + GradualDeletion.SUFFIX;
-
   static final String UNFINISHED = "next" + SUFFIX + ".new";
 
-  private static final Pattern NAME = Pattern.compile("[0-9]{12}\\.segment");
   private static final int BLOCKS_PER_WRITE = 16;
 
   /** Spreads the writing of a new file, so that the writer's sync never waits for all of it. */
@@ -43,7 +38,7 @@ public record SegmentDirectory(SegmentFiles files, UUID storeId) {
 
   public NavigableSet<Long> generations() {
     return files.names().stream()
-        .filter(NAME.asMatchPredicate())
+        .filter(OwnFiles.SEGMENTS::includes)
         .map(name -> Long.valueOf(name.substring(0, name.indexOf('.'))))
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -87,7 +82,7 @@ public record SegmentDirectory(SegmentFiles files, UUID storeId) {
   /** Deletes the files that are not yet, or no longer, segments. */
   void deleteUnused() {
     files.names().stream()
-        .filter(name -> name.endsWith(FREED) || name.equals(UNFINISHED))
+        .filter(name -> OwnFiles.FREED_SEGMENTS.includes(name) || name.equals(UNFINISHED))
         .forEach(files::delete);
   }
 }

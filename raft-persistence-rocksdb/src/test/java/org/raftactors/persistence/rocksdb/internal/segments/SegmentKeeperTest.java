@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings.Form;
 
 /** The keeper of the segments after failures, with little space, and after an operator's work. */
@@ -20,9 +21,7 @@ class SegmentKeeperTest {
   private final ModelledStore store = new ModelledStore(true);
 
   private List<String> freed() {
-    return store.files.names().stream()
-        .filter(name -> name.endsWith(SegmentDirectory.FREED))
-        .toList();
+    return store.files.names().stream().filter(OwnFiles.FREED_SEGMENTS::includes).toList();
   }
 
   private void work() throws Exception {
