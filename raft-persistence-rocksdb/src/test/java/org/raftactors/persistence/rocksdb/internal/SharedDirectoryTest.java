@@ -72,7 +72,7 @@ class SharedDirectoryTest {
   }
 
   @Test
-  void ownFiles_areClosedToOthers_andTheDirectoryKeepsItsMode() throws IOException {
+  void ownFiles_areClosedToOthers_whileTheDirectoryKeepsItsMode() throws IOException {
     new TestStore(directory).closeAfter(store -> store.written("a", "writer", 1, "event"));
     Files.writeString(directory.resolve("notes.txt"), TEXT);
     for (Path file : files()) {
