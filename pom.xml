@@ -645,9 +645,13 @@
                  Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
             <sourceFileIncludes>
               <sourceFileInclude>org/raftactors/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/auth/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/auth/Access.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/auth/BrowserGuard.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/auth/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/auth/TokenGuard.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/admin/cli/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/http/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/http/AdminRoutes.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/http/package-info.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>

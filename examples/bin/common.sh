@@ -20,6 +20,30 @@ fail() {
   exit 1
 }
 
+# Prints the file with the token of this user's server for operators at the port $1.
+token_file() {
+  local file
+  for file in /tmp/raft-actors-*/"127.0.0.1-$1.token"; do
+    if [ -O "${file%/*}" ] && [ ! -L "${file%/*}" ] && [ -f "$file" ]; then echo "$file"; fi
+  done
+}
+
+# Writes the file $2, which forwards a browser to the status page at the port $1, and hands it the token.
+# Only this user can read the file, so a link to it holds no secret. Each start of a node makes a new token.
+write_status_link() {
+  local file page
+  file="$(token_file "$1")"
+  [ -n "$file" ] && [ ! "$2" -nt "$file" ] || return 0
+  page="http://127.0.0.1:$1/#token=$(cat "$file")" || return 0
+  rm -f "$2"
+  (umask 077 && set -C && printf '<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url=%s">\n<a href="%s">Status page</a>\n' "$page" "$page" >"$2")
+}
+
+# Prints the link to the file with the absolute path $1.
+file_link() {
+  printf 'file://%s\n' "$1" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g'
+}
+
 # Sets $java to a Java of at least 17, and $java_build to its exact version.
 find_java() {
   [ -z "$java_found" ] || return 0

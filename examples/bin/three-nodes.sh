@@ -119,6 +119,7 @@ watch_nodes() {
         esac
       fi
     done
+    [ -z "${admin:-}" ] || write_status_link "$admin" "$data/status.html" || true
     sleep 1
   done 2>/dev/null
 }

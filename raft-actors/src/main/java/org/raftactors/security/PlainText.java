@@ -4,64 +4,30 @@ import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The rule for listeners without TLS beyond loopback. Thread-safe. */
+/** The rule for listeners without TLS beyond loopback. Immutable. */
 final class PlainText {
 
   private static final String KEY = "raft-actors.security.plain-text";
 
-  private static final Logger logger = LoggerFactory.getLogger(Security.class);
-
-  private final String decision;
-  private final Set<String> undeclared = new LinkedHashSet<>();
-
-  /** A security setting that is in use; empty if there is none. */
-  private String securedBy = "";
+  private final boolean isAllowed;
 
   PlainText(Config config) {
-    decision = config.getString(KEY);
+    String decision = config.getString(KEY);
     if (!Set.of("", "allowed", "refused").contains(decision)) {
       throw new IllegalArgumentException(KEY + " = " + decision + " must be allowed or refused");
     }
-  }
-
-  synchronized void securedBy(String setting) {
-    securedBy = setting;
-    if (!undeclared.isEmpty()) {
-      throw refusal(String.join(" and ", undeclared));
-    }
+    isAllowed = decision.equals("allowed");
   }
 
   /** Blocks while the host is looked up. */
   void check(String name, String host) {
-    if (!decision.equals("allowed") && !isLoopback(host)) {
-      add(name + " at " + host);
+    if (!isAllowed && !isLoopback(host)) {
+      throw new IllegalArgumentException(
+          "%s at %s would speak plain text beyond loopback, where strangers could read and change all data: set up raft-actors.security.tls, or set %s = allowed if only trusted machines reach that address"
+              .formatted(name, host, KEY));
     }
-  }
-
-  private synchronized void add(String listener) {
-    if (decision.equals("refused") || !securedBy.isEmpty()) {
-      throw refusal(listener);
-    }
-    if (undeclared.add(listener)) {
-      logger.warn(
-          "plain text beyond loopback: whoever reaches {} can read and change all data. Set up"
-              + " raft-actors.security.tls, or write the decision down: {} = allowed",
-          listener,
-          KEY);
-    }
-  }
-
-  private IllegalArgumentException refusal(String listener) {
-    return new IllegalArgumentException(
-        "%s would speak plain text beyond loopback, although %s: use TLS there, or write the decision down: %s = allowed"
-            .formatted(
-                listener, decision.isEmpty() ? securedBy + " is set" : KEY + " = refused", KEY));
   }
 
   private static boolean isLoopback(String host) {
@@ -73,9 +39,5 @@ final class PlainText {
     } catch (UnknownHostException e) {
       return false;
     }
-  }
-
-  synchronized List<String> undeclared() {
-    return List.copyOf(undeclared);
   }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -108,9 +109,6 @@ public final class Security implements Extension {
     refusals = new Refusals(clock);
     plainText = new PlainText(config);
     tls = hasTls(config) ? new NodeTls(config, clock, refusals) : null;
-    if (tls != null) {
-      plainText.securedBy(NodeTls.CERTIFICATE);
-    }
   }
 
   /**
@@ -171,7 +169,7 @@ public final class Security implements Extension {
     return new SecurityStatus(
         tls().map(NodeTls::expiry),
         List.copyOf(problems),
-        plainText.undeclared(),
+        List.of(),
         refusals.newestFirst(),
         refusals.counts());
   }
@@ -241,18 +239,16 @@ public final class Security implements Extension {
   }
 
   /**
-   * Reads files with secrets now, and again whenever they change. From then on, plain text beyond
-   * loopback has to be allowed in the configuration.
+   * Reads files with secrets now, and again whenever they change.
    *
    * @param settings that name the files
    * @param parser gets them in this order; throws {@link TextFile#bad} to keep the old value
    * @param <T> the value
    * @return gives the newest good value, without any I/O
-   * @throws IllegalArgumentException if the files are bad now, or plain text is spoken undeclared
+   * @throws IllegalArgumentException if the files are bad now
    */
   public <T> Supplier<T> watch(List<String> settings, Function<List<TextFile>, T> parser) {
     WatchedFiles<T> files = new WatchedFiles<>(config, settings, (read, old) -> parser.apply(read));
-    plainText.securedBy(settings.get(0));
     watched.add(files);
     keepRefreshing();
     return files;
@@ -267,6 +263,21 @@ public final class Security implements Extension {
    */
   public void checkPlainText(String listener, String host) {
     plainText.check(listener, host);
+  }
+
+  /**
+   * Applies {@code raft-actors.security.plain-text} to Pekko's remoting, if that is in use.
+   *
+   * @param address of the actor system
+   * @throws IllegalArgumentException if the library must not use this remoting
+   */
+  public void checkRemoting(Address address) {
+    String artery = "pekko.remote.artery.";
+    if (address.hasGlobalScope()
+        && !config.getString(artery + "transport").equalsIgnoreCase("tls-tcp")) {
+      String bind = config.getString(artery + "bind.hostname");
+      plainText.check("remoting", bind.isEmpty() ? address.host().get() : bind);
+    }
   }
 
   /**

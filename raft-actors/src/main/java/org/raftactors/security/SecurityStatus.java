@@ -12,8 +12,7 @@ import java.util.Optional;
  *     comes first; empty without TLS
  * @param problems a sentence each: the certificate is invalid or soon will be, new files are not
  *     taken
- * @param undeclaredPlainText listeners beyond loopback without TLS that the configuration does not
- *     allow in so many words
+ * @param undeclaredPlainText always empty, because such a listener is refused
  * @param refusals the last 32 kinds, newest first
  * @param refusalCounts since the start, for every reason
  */

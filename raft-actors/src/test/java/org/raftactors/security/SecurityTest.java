@@ -2,6 +2,7 @@ package org.raftactors.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -9,10 +10,13 @@ import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Map;
+import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -35,21 +39,37 @@ class SecurityTest {
     assertThat(node.security.status().problems()).anyMatch(each -> each.startsWith("HTTPS: "));
   }
 
+  /** Only asks the guard, and opens no socket. */
   @Test
-  void undeclaredPlainText_isTolerated_untilAnythingIsSecured() {
-    PlainText rule = new PlainText(plainText(""));
-    rule.check("remoting", EVERYWHERE);
-    assertThat(rule.undeclared()).containsExactly("remoting at 0.0.0.0");
-    assertThatThrownBy(() -> rule.securedBy("tokens"))
-        .hasMessageContainingAll("remoting at 0.0.0.0", "tokens is set", "plain-text = allowed");
-  }
-
-  @Test
-  void plainText_isRefusedBeyondLoopback_withTls(@TempDir Path directory) throws Exception {
-    Security security = new TestCa().node(directory, "n1").security;
+  void plainText_isRefusedBeyondLoopback_byDefault() {
+    Security security = new Security(ConfigFactory.defaultReference(), InstantSource.system());
     security.checkPlainText("HTTP", "127.0.0.1");
     assertThatThrownBy(() -> security.checkPlainText("HTTP", EVERYWHERE))
-        .hasMessageContaining("tls.certificate is set");
+        .hasMessageContainingAll("HTTP at 0.0.0.0", "security.tls", "plain-text = allowed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tcp, '', 127.0.0.1, false",
+    "tcp, '', 203.0.113.7, true",
+    "aeron-udp, '', 203.0.113.7, true",
+    "tcp, 0.0.0.0, 127.0.0.1, true",
+    "tcp, 127.0.0.1, 203.0.113.7, false",
+    "tls-tcp, 0.0.0.0, 203.0.113.7, false"
+  })
+  void remoting_isJudgedByTheAddressThatItBinds(
+      String transport, String bind, String host, boolean isRefused) {
+    Config config =
+        ConfigFactory.parseMap(Map.of("transport", transport, "bind.hostname", bind))
+            .atPath("pekko.remote.artery")
+            .withFallback(ConfigFactory.defaultReference());
+    Security security = new Security(config, InstantSource.system());
+    security.checkRemoting(new Address("pekko", "local"));
+
+    Throwable refusal =
+        catchThrowable(() -> security.checkRemoting(new Address("pekko", "shop", host, 2551)));
+
+    assertThat(refusal instanceof IllegalArgumentException).isEqualTo(isRefused);
   }
 
   @ParameterizedTest
@@ -65,12 +85,9 @@ class SecurityTest {
 
   @Test
   void declaredDecision_counts() {
-    PlainText allowed = new PlainText(plainText("allowed"));
-    allowed.securedBy("tokens");
-    allowed.check("HTTP", EVERYWHERE);
-    assertThat(allowed.undeclared()).isEmpty();
-    assertThatThrownBy(() -> new PlainText(plainText("refused")).check("HTTP", EVERYWHERE))
-        .hasMessageContaining("plain-text = refused");
+    new PlainText(plainText("allowed")).check("HTTP", EVERYWHERE);
+    assertThatThrownBy(() -> new PlainText(plainText("")).check("HTTP", EVERYWHERE))
+        .hasMessageContaining("would speak plain text");
     assertThatThrownBy(() -> new PlainText(plainText("on")))
         .hasMessageContaining("must be allowed or refused");
   }

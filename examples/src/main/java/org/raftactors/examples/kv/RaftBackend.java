@@ -16,7 +16,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
-import org.raftactors.admin.http.AdminRoutes;
+import org.raftactors.admin.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
@@ -108,6 +108,6 @@ class RaftBackend implements KvBackend {
 
   @Override
   public Route adminRoutes() {
-    return AdminRoutes.of(system).orElse(AdminRoutes.metrics(system));
+    return UnguardedRoutes.of(system).orElse(UnguardedRoutes.metrics(system));
   }
 }

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import org.raftactors.admin.auth.LocalToken;
 
 /** Sends each request once, whatever comes of it. */
 public final class NodeClient {
@@ -100,6 +101,7 @@ public final class NodeClient {
   private Reply send(NodeProcess node, String path, HttpRequest.Builder request) {
     URI uri = URI.create("http://" + node.host() + ":" + node.httpPort() + path);
     HttpHeaders none = HttpHeaders.of(Map.of(), (name, value) -> true);
+    LocalToken.find(uri).ifPresent(token -> request.setHeader("Authorization", "Bearer " + token));
     try {
       HttpResponse<String> response =
           http.send(

@@ -38,7 +38,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.admin.http.AdminRoutes;
+import org.raftactors.admin.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -150,7 +150,7 @@ class MonitoredClusterTest {
               "monitored",
               config.load(Map.of("raft-actors.partition.apply-stall-timeout", "2s")));
       systems.add(system);
-      var server = get(Http.get(system).newServerAt(HOST, 0).bind(AdminRoutes.metrics(system)));
+      var server = get(Http.get(system).newServerAt(HOST, 0).bind(UnguardedRoutes.metrics(system)));
       targets.add(HOST + ":" + server.localAddress().getPort());
       if (i == 0) {
         assertThat(scrape()).as("before the start").contains("raft_leaders{node=\"n1\"} 0");

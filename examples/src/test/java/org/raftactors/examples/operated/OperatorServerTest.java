@@ -67,7 +67,7 @@ class OperatorServerTest {
     assertThat(rawStatus("GET /health/live HTTP/1.0")).contains(" 200 ");
     String foreign = " HTTP/1.0\r\nHost: rebound.example:" + port;
     assertThat(rawStatus("GET /health/live" + foreign)).contains(" 200 ");
-    assertThat(rawStatus("GET /cluster/members" + foreign)).contains(" 403 ");
+    assertThat(rawStatus("GET /cluster/members" + foreign)).contains(" 401 ");
 
     done(RaftNode.get(system).stop());
 
@@ -93,23 +93,7 @@ class OperatorServerTest {
   }
 
   @Test
-  void serverBeyondLoopback_servesOnlyHealthAndMetrics_withoutTokens() throws Exception {
-    waitingNode("raft-actors.admin.server.interface = 0.0.0.0");
-
-    assertThat(ask(port, "GET /metrics")).startsWith("200");
-    for (String request :
-        List.of(
-            "GET /",
-            "GET /raft/backup",
-            "GET /health/../raft/backup",
-            "GET /cluster/members",
-            "POST /cluster/leave?node=n2")) {
-      assertThat(ask(port, request)).startsWith("403").contains("raft-actors.security.tokens");
-    }
-  }
-
-  @Test
-  void serverBeyondLoopback_checksTheRoles_withTokensAndHttps() throws Exception {
+  void server_checksTheRoles_withTokensAndHttps() throws Exception {
     ThrowAwayCa ca = new ThrowAwayCa(directory);
     ca.issue("web");
     ca.writeTokens();
@@ -117,7 +101,6 @@ class OperatorServerTest {
         start(
             node(
                 """
-                raft-actors.admin.server.interface = 0.0.0.0
                 raft-actors.admin.server.https { certificate = "DIR/web.crt", key = "DIR/web.key" }
                 raft-actors.security.tokens = "DIR/tokens"
                 """));
@@ -140,8 +123,8 @@ class OperatorServerTest {
           admin.server.interface = "" | raft-actors.admin.server.interface = "" must be an address
           admin.server.https.enabled = on | https.enabled = on needs raft-actors.security.tls or
           admin.server.https { certificate = "DIR/text", key = "DIR/text" } | raft-actors.admin.server.https.certificate = DIR/text
-          admin.server.interface = 0.0.0.0, security.tokens = "DIR/text" | would speak plain text beyond loopback
-          admin.server.interface = 0.0.0.0, security.plain-text = refused | would speak plain text beyond loopback
+          admin.server.interface = 203.0.113.7, security.tokens = "DIR/text" | would speak plain text beyond loopback
+          admin.server.interface = 203.0.113.7 | would speak plain text beyond loopback
           periodic-backups.directory = "tape://a" | raft-actors.periodic-backups.directory: The location is 'tape://a', but
           periodic-backups { directory = "DIR", keep = 0 } | raft-actors.periodic-backups.keep = 0 must be
           """)

@@ -12,11 +12,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.raftactors.admin.cli.ClientCredentials;
 
 /** The actor systems of one test, none of which may end the JVM. */
 final class Systems implements AutoCloseable {
@@ -52,7 +54,8 @@ final class Systems implements AutoCloseable {
     String[] parts = request.split(" ", 2);
     return send(
         HTTP,
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
+        new ClientCredentials(Map.of())
+            .request(URI.create("http://127.0.0.1:" + port + parts[1]))
             .method(parts[0], HttpRequest.BodyPublishers.noBody()));
   }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.PlainCodecs;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.examples.recipes.Ledger;
@@ -329,7 +331,8 @@ class ArchivedLedgerIT {
   }
 
   private static HttpRequest.Builder to(int port, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path))
+    return new ClientCredentials(Map.of())
+        .request(URI.create("http://127.0.0.1:" + port + "/" + path))
         .timeout(ProcessCluster.CEILING);
   }
 

@@ -176,7 +176,7 @@ final class ProcessCluster
                 .toList());
     List<String> arguments = new ArrayList<>(address(i, port, httpPort, dataDir));
     arguments.addAll(List.of("--seeds", seeds, "--partitions", Integer.toString(PARTITIONS)));
-    arguments.addAll(List.of("--bind", i == 3 ? "0.0.0.0" : HOST));
+    arguments.addAll(List.of("--bind", HOST));
     return process("n" + i, HOST, httpPort, arguments, log);
   }
 

@@ -9,17 +9,18 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
@@ -122,7 +123,8 @@ final class WalletCluster
   boolean leads(NodeProcess node) {
     int port = firstAdminPort + nodes.indexOf(node);
     var request =
-        HttpRequest.newBuilder(URI.create("http://" + HOST + ":" + port + "/raft/partitions"))
+        new ClientCredentials(Map.of())
+            .request(URI.create("http://" + HOST + ":" + port + "/raft/partitions"))
             .timeout(Duration.ofMinutes(1))
             .build();
     try {

@@ -15,6 +15,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.examples.process.Scripts.Ended;
 import org.raftactors.testkit.ports.FreePorts;
 
@@ -56,6 +58,7 @@ class WalletScriptIT {
       assertThat(steps).as(Files.readString(output)).hasSize(4);
       List<ProcessHandle> nodes = nodes(Files.readString(output));
 
+      assertLinkOpensTheStatusPage(Files.readString(output), port + 6);
       repeatUntilAnswered(steps.get(0), "balance 100");
       repeatUntilAnswered(steps.get(1), "balance 5");
       repeatUntilAnswered(steps.get(2), "balance 70");
@@ -70,6 +73,18 @@ class WalletScriptIT {
       cluster.destroyForcibly();
       started.forEach(ProcessHandle::destroyForcibly);
     }
+  }
+
+  private static void assertLinkOpensTheStatusPage(String printed, int port) throws Exception {
+    Path link = Path.of(URI.create(printed.replaceFirst("(?s).*(file://\\S+).*", "$1")));
+    String page = "http://127.0.0.1:" + port + "/";
+    String token = LocalToken.find(URI.create(page)).orElseThrow();
+
+    assertThat(link).content().contains("url=" + page + "#token=" + token);
+    assertThat(Files.getPosixFilePermissions(link))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    assertThat(printed).doesNotContain(token);
+    assertThat(link.resolveSibling("n1.log")).content().doesNotContain(token);
   }
 
   /** Sends what a printed line of curl would send. */

@@ -101,7 +101,7 @@ public final class Preconditions {
                 .formatted(key, config.getString(key), Includes.remedyForTls(config, key)));
       }
     } else if (!encrypted) {
-      security.checkPlainText("remoting", host);
+      security.checkRemoting(system.address());
     } else if (List.of("on", "true", "yes").contains(config.getString(LINKS))) {
       security.checkPlainText("replication links", host);
     }

@@ -60,10 +60,7 @@ public final class RemotePreconditions {
           "raft-actors.security.tls is set, but remoting does not use it, since %s = %s: %s"
               .formatted(
                   key, config.getString(key), Includes.remedyForClient(config, key, "-tls")));
-    } else if (!encrypted) {
-      String bind = config.getString(ARTERY + "bind.hostname");
-      security.checkPlainText(
-          "remoting", bind.isEmpty() ? system.address().getHost().orElse("") : bind);
     }
+    security.checkRemoting(system.address());
   }
 }

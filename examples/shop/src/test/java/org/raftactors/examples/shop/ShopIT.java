@@ -200,7 +200,10 @@ class ShopIT {
 
   /** Waits until the source of the status page names a restore point after a time. */
   private Instant awaitPoint(Instant after) {
-    String explain = "curl -s http://127.0.0.1:" + (port + 6) + "/cluster/explain";
+    String explain =
+        ("sed 's/^/Authorization: Bearer /' /tmp/raft-actors-*/127.0.0.1-%1$s.token"
+                + " | curl -s -H @- http://127.0.0.1:%1$s/cluster/explain")
+            .formatted(port + 6);
     return awaiting("a restore point after " + after)
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> timeAfter("\"restorePoint\": ?\"", outputOf(explain)), after::isBefore);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.examples.process.ClassArchive;
 import org.raftactors.examples.process.NodeProcess;
@@ -87,6 +88,8 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     URI route = URI.create("http://" + bound() + ":" + httpPort + "/raft/backup");
     try {
       var connection = route.toURL().openConnection();
+      LocalToken.find(route)
+          .ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
       connection.setConnectTimeout(BACKUP_TIMEOUT_MILLIS);
       connection.setReadTimeout(BACKUP_TIMEOUT_MILLIS);
       try (var in = connection.getInputStream()) {

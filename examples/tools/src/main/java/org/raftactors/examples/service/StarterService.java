@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.testkit.ports.FreePorts;
@@ -31,6 +32,11 @@ public final class StarterService extends MoneyService {
   private final List<SocketAddress> admins = new ArrayList<>();
   private final int[] partitions;
 
+  /** A node in a namespace of its own runs as another user, so its local token is not found. */
+  private final String token = UUID.randomUUID().toString();
+
+  private final Path tokens;
+
   /** Prepares a node on each host. Their data and logs go to a folder in the given one. */
   public StarterService(Starter starter, List<? extends Host> hosts, int accounts, Path root)
       throws IOException {
@@ -38,6 +44,8 @@ public final class StarterService extends MoneyService {
     this.starter = starter;
     this.hosts = List.copyOf(hosts);
     home = root.resolve(starter.name());
+    tokens = Files.createTempFile(Files.createDirectories(root), starter.name(), ".tokens");
+    Files.writeString(tokens, "admin " + token);
     remotingPorts = FreePorts.find(hosts.size());
     adminPorts = FreePorts.find(hosts.size());
     partitions = new int[accounts];
@@ -58,6 +66,8 @@ public final class StarterService extends MoneyService {
     jvm.add("-Dpekko.remote.artery.canonical.hostname=" + hosts.get(node).address());
     jvm.add("-Dpekko.remote.artery.canonical.port=" + remotingPorts.get(node));
     jvm.add("-Draft-actors.admin.server.port=" + adminPorts.get(node));
+    jvm.add("-Draft-actors.security.tokens=" + tokens);
+    jvm.add("-Draft-actors.security.plain-text=allowed"); // the hosts may have a private network
     jvm.add("-Draft-actors.persistence.rocksdb.store.directory=" + home.resolve(id));
     for (int i = 0; i < hosts.size(); i++) {
       String address = hosts.get(i).address() + ":" + remotingPorts.get(i);
@@ -105,17 +115,22 @@ public final class StarterService extends MoneyService {
     }
   }
 
+  private Answer askAsOperator(int node, String path) {
+    String header = "Authorization: Bearer " + token + "\r\n";
+    return Connection.ask(admins.get(node), "GET " + path, header, "");
+  }
+
   /** Returns the partitions that a route for operators lists, or none if it fails. */
   private JsonNode list(int node, String path) throws IOException {
-    Answer answer = Connection.ask(admins.get(node), "GET " + path, "");
+    Answer answer = askAsOperator(node, path);
     return json.readTree(answer.status() == 200 ? answer.text() : "{}").path("partitions");
   }
 
   /** This also waits until the senders know of the credits. */
   @Override
   boolean hasCredited() {
-    for (SocketAddress admin : admins) {
-      Matcher waiting = WAITING.matcher(Connection.ask(admin, "GET /metrics", "").text());
+    for (int node = 0; node < admins.size(); node++) {
+      Matcher waiting = WAITING.matcher(askAsOperator(node, "/metrics").text());
       if (!waiting.find() || Double.parseDouble(waiting.group(1)) != 0) {
         return false;
       }

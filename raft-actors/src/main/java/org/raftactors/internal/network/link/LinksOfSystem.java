@@ -65,6 +65,7 @@ public final class LinksOfSystem implements Extension {
     if (own.host().isEmpty()) {
       return ReplicaLinks.NONE;
     }
+    Security.get(system).checkRemoting(own); // replicas use it whenever they have no link
     Config config = system.settings().config();
     LinkSettings settings = LinkSettings.of(config, own.host().get());
     if (!settings.enabled()) {

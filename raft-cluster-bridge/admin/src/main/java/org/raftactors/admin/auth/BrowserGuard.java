@@ -27,10 +27,9 @@ import org.apache.pekko.http.javadsl.server.Route;
  * {@code AdminRoutes} always applies this check to requests without an access token.
  *
  * <p>The host check accepts an IP address, a name without a dot, the node's own host name, a name
- * in {@link #SETTING}, and any name without a port. The server for operators applies it if it
- * listens on loopback without tokens, except to its health checks. This check does not protect a
- * server on port 80 or 443, or a server that listens on other addresses than loopback. Use access
- * tokens for those servers.
+ * in {@link #SETTING}, and any name without a port. This check does not protect a server on port 80
+ * or 443, or a server that listens on other addresses than loopback. Use access tokens for those
+ * servers.
  */
 public final class BrowserGuard {
 

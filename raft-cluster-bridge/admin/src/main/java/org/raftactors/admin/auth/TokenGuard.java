@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -19,10 +20,12 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.raftactors.security.RefusalReason;
 import org.raftactors.security.Security;
+import org.raftactors.security.TextFile;
 
 /**
  * Lets in the requests whose bearer token allows them, by the file that {@code
- * raft-actors.security.tokens} names. Others get 401 or 403. Thread-safe.
+ * raft-actors.security.tokens} names. Others get 401 or 403. Without that file, it lets in only the
+ * requests that need no token. Thread-safe.
  */
 public final class TokenGuard {
 
@@ -52,18 +55,43 @@ public final class TokenGuard {
   private final Security security;
   private final Supplier<Tokens> tokens;
   private final Rule rule;
+  private final String remedy;
 
   /**
    * Reads the tokens, and from now on each change of them. To be made once for a server.
    *
    * @param system with the configuration that names the file
    * @param rule for instance {@link Access#ofAdminRoutes}
-   * @throws IllegalArgumentException if no file is named, or a bad one
+   * @throws IllegalArgumentException if the file is bad
    */
   public TokenGuard(ActorSystem<?> system, Rule rule) {
+    this(system, rule, "#", ": name a file of tokens in " + SETTING);
+  }
+
+  /**
+   * Makes the guard of a server for operators that has no file of tokens.
+   *
+   * @param system with the configuration
+   * @param local the only token, which has the role admin
+   */
+  @InternalApi
+  public TokenGuard(ActorSystem<?> system, LocalToken local) {
+    this(
+        system,
+        Access::ofAdminRoutes,
+        "admin " + local.secret(),
+        ": the node's user can read one in %s, and other callers need a file of tokens in %s"
+            .formatted(local.file(), SETTING));
+  }
+
+  private TokenGuard(ActorSystem<?> system, Rule rule, String ownLine, String ownRemedy) {
+    boolean hasFile = !system.settings().config().getString(SETTING).isEmpty();
+    Tokens own = new Tokens(new TextFile(SETTING, "", ownLine));
     this.security = Security.get(system);
-    this.tokens = security.watch(List.of(SETTING), files -> new Tokens(files.get(0)));
+    this.tokens =
+        hasFile ? security.watch(List.of(SETTING), files -> new Tokens(files.get(0))) : () -> own;
     this.rule = rule;
+    this.remedy = hasFile ? "" : ownRemedy;
   }
 
   /**
@@ -119,7 +147,7 @@ public final class TokenGuard {
 
   private Optional<HttpResponse> unauthorized(String message) {
     return Optional.of(
-        refuse(StatusCodes.UNAUTHORIZED, RefusalReason.UNAUTHORIZED, message)
+        refuse(StatusCodes.UNAUTHORIZED, RefusalReason.UNAUTHORIZED, message + remedy)
             .addHeader(RawHeader.create("WWW-Authenticate", "Bearer realm=\"raft\"")));
   }
 

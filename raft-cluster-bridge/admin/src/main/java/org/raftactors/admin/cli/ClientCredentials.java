@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.security.TextFile;
 
 /**
  * The trusted certificate authorities and the bearer token of a command-line client, as its
- * environment variables name them.
+ * environment variables name them. If they name no token, it is the one that the asked server has
+ * written for this user on this machine.
  *
  * <p>The files of the authorities and of the token are read again while a command runs. Quotation
  * marks around the token are ignored.
@@ -23,6 +25,7 @@ public final class ClientCredentials {
   private static final String CA = "RAFT_CA";
   private static final String TOKEN = "RAFT_TOKEN";
   private static final String TOKEN_FILE = "RAFT_TOKEN_FILE";
+  private static final String PLAIN_TEXT = "RAFT_PLAIN_TEXT";
 
   private final Map<String, String> environment;
 
@@ -60,14 +63,22 @@ public final class ClientCredentials {
    *
    * @param target of the request
    * @return one with the token, if there is any
-   * @throws IllegalArgumentException if the token or its file is bad
+   * @throws IllegalArgumentException if the token or its file is bad, or if the token would leave
+   *     this machine in plain text although {@code RAFT_PLAIN_TEXT} is not {@code allowed}
    */
   public HttpRequest.Builder request(URI target) {
     HttpRequest.Builder request = HttpRequest.newBuilder(target);
     String source = variable(TOKEN).isEmpty() ? TOKEN_FILE : TOKEN;
     String value = variable(source);
     if (value.isEmpty()) {
+      LocalToken.find(target).ifPresent(it -> request.header("Authorization", "Bearer " + it));
       return request;
+    } else if (!"https".equalsIgnoreCase(target.getScheme())
+        && !isLoopback(String.valueOf(target.getHost()))
+        && !variable(PLAIN_TEXT).equals("allowed")) {
+      throw new IllegalArgumentException(
+          "the token of %s would be sent to %s in plain text: use https://, or set %s=allowed"
+              .formatted(source, target.getHost(), PLAIN_TEXT));
     }
     String token = source.equals(TOKEN) ? value : TextFile.read(source, value).text().strip();
     // Quotes are never part of a token, but the command echo of Windows writes them into the file.
@@ -105,8 +116,12 @@ public final class ClientCredentials {
   /** Adds a scheme to HOST:PORT. A guess must never send a token over a network in plain text. */
   String withScheme(String address) {
     boolean hasToken = !variable(TOKEN).isEmpty() || !variable(TOKEN_FILE).isEmpty();
-    boolean isLocal = address.matches("(?i)(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+(/.*)?");
+    boolean isLocal = isLoopback(address.replaceFirst(":\\d+(/.*)?$", ""));
     return (variable(CA).isEmpty() && (isLocal || !hasToken) ? "http://" : "https://") + address;
+  }
+
+  private static boolean isLoopback(String host) {
+    return host.matches("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
   }
 
   private String variable(String name) {

@@ -97,7 +97,9 @@ final class NodeClient {
         response.body().close();
         throw new CredentialsException(
             response.statusCode() == 401
-                ? "it needs a token that it knows, in RAFT_TOKEN or RAFT_TOKEN_FILE (401)"
+                ? "it needs a token that it knows, in RAFT_TOKEN or RAFT_TOKEN_FILE (401). If it"
+                    + " has no file of tokens, unset both, run this command as the node's user on"
+                    + " its machine, and name the node by localhost or its IP address"
                 : "the token lacks the role admin (403), or, if the node has no tokens, "
                     + BrowserGuard.SETTING
                     + " lacks this host name");

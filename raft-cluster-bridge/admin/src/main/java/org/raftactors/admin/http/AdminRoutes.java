@@ -4,10 +4,12 @@ import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.extractUnmatchedPath;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.parameterOptional;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
 import static org.raftactors.admin.http.SameOrigin.post;
 
@@ -34,18 +36,17 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
+import org.raftactors.admin.auth.Access;
+import org.raftactors.admin.auth.TokenGuard;
 import org.raftactors.cluster.NodeHealth;
-import org.raftactors.cluster.RaftNode;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Routes for operators: a node's partitions, data, health and view of the cluster, a snapshot of a
- * replica, a backup, and the nodes and partitions of the cluster. They check no caller, the backup
- * holds all data, and nodes and partitions can be removed: serve them where only operators can
- * reach them, or behind a {@link org.raftactors.admin.auth.TokenGuard}. They refuse changes that a
- * web page of another origin asks for; see {@link org.raftactors.admin.auth.BrowserGuard}.
+ * replica, a backup, and the nodes and partitions of the cluster. All of them except the health
+ * checks need an access token from the file that {@code raft-actors.security.tokens} names.
  *
  * <p>The setting {@code raft-actors.admin.server.port} serves these routes without any code. This
  * class is for an application that wants them on a server of its own.
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * Http.get(system)
  *     .newServerAt("127.0.0.1", port)
- *     .bind(new BrowserGuard(system).guard(AdminRoutes.of(system).orElse(AdminRoutes.page())));
+ *     .bind(AdminRoutes.of(system).orElse(AdminRoutes.page()));
  * }</pre>
  *
  * <p>For HTTPS with the node's certificate, use {@code Security.httpsEngines}. If you serve the
@@ -83,17 +84,19 @@ public final class AdminRoutes {
    *
    * @param system the actor system with the {@link org.raftactors.cluster.RaftNode}
    * @return {@code /health/...}, {@code /raft/...} and {@code /cluster/...}; rejects all other
-   *     requests, for the application's own routes to take
+   *     requests, for the application's own routes to take. Own routes below {@code /raft} or
+   *     {@code /cluster} belong before it, unless they are to need a token, too.
+   * @throws IllegalArgumentException if the file of tokens is bad
    */
   public static Route of(ActorSystem<?> system) {
-    return concat(
-        of(new RunningNode(system)),
-        new ReadinessRoutes(system).create(),
-        new MessageRoutes(RaftNode.get(system).cluster()).create(),
-        new CallRoutes(RaftNode.get(system).cluster().calls()).create(),
-        new PointRoutes(system).create(),
-        new PurgeRoutes(RaftNode.get(system)).create(),
-        new PartitionRoutes(RaftNode.get(system)).create());
+    Route routes = new TokenGuard(system, Access::ofAdminRoutes).guard(UnguardedRoutes.of(system));
+    return concat(below("health", routes), below("raft", routes), below("cluster", routes));
+  }
+
+  /** The guard answers whatever it refuses, so it must not see the application's requests. */
+  private static Route below(String first, Route guarded) {
+    return extractUnmatchedPath(
+        path -> (path + "/").startsWith("/" + first + "/") ? guarded : reject());
   }
 
   /**
@@ -117,11 +120,12 @@ public final class AdminRoutes {
    * registry of its own, which it fills at the first request. Make it once for an actor system.
    *
    * @param system the actor system of a node, or of a client without a replica
-   * @return {@code /metrics}, which answers 404 unless {@code raft-cluster-metrics} is on the class
-   *     path; rejects all other requests
+   * @return {@code /metrics}, which needs a token as {@link #of} does, and answers 404 unless
+   *     {@code raft-cluster-metrics} is on the class path; rejects all other requests
    */
   public static Route metrics(ActorSystem<?> system) {
-    return new MetricsRoute(system).create();
+    TokenGuard guard = new TokenGuard(system, Access::ofAdminRoutes);
+    return below("metrics", guard.guard(UnguardedRoutes.metrics(system)));
   }
 
   static Route of(OperatedNode node) {

@@ -2,12 +2,13 @@ package org.raftactors.admin.http;
 
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.extractUnmatchedPath;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,17 +16,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.javadsl.Tcp.ServerBinding;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.admin.auth.Access;
-import org.raftactors.admin.auth.BrowserGuard;
+import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.admin.auth.TokenGuard;
 import org.raftactors.admin.server.HttpsSettings;
 import org.raftactors.admin.server.PortCheck;
@@ -51,13 +51,10 @@ final class AdminServer implements OperatorServer {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
   private static final String INTERFACE = SECTION + ".interface";
-  private static final String PLAIN_TEXT = "raft-actors.security.plain-text";
-  private static final Pattern HEALTH = Pattern.compile("/health/\\w+");
-  private static final Pattern HEALTH_AND_METRICS = Pattern.compile("/health/\\w+|/metrics");
 
-  private static final String RESTRICTION =
-      "a server beyond loopback serves only health checks and metrics until %s is set"
-          .formatted(TokenGuard.SETTING);
+  /** Systems delete old files in {@code /tmp}, some of them after three days. */
+  private static final Duration TOKEN_REWRITE = Duration.ofMinutes(10);
+
   private static final String NO_NODE =
       "a client without a replica serves only /health/live, /health/ready and /metrics: ask a node";
 
@@ -85,26 +82,47 @@ final class AdminServer implements OperatorServer {
             .text("interface", text -> !text.isBlank(), "an address, such as 127.0.0.1");
     InetAddress address = resolve(host);
     Route routes = client == null ? ofNode(system) : ofClient(system, client);
-    boolean hasTokens = !config.getString(TokenGuard.SETTING).isEmpty();
-    Route guarded =
-        hasTokens
-            ? new TokenGuard(system, Access::ofAdminRoutes).guard(routes)
-            : withoutTokens(system, address, routes);
+    LocalToken local = new LocalToken(address, port);
+    Route guarded = new TokenGuard(system, local).guard(routes);
     Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
-    if (https.isEmpty() && (hasTokens || config.getString(PLAIN_TEXT).equals("refused"))) {
-      // Without tokens, no data is served beyond loopback, so the usual warning would be untrue.
+    if (https.isEmpty()) {
       Security.get(system).checkPlainText("the server for operators", host);
     }
     PortCheck.require(SECTION + ".port", host, port);
     AdminPort server = new AdminPort(system, settings(config), https, guarded);
     ServerBinding binding = await(server.bind(address.getHostAddress(), port), host, port);
-    var unused = stop.thenRun(() -> server.terminate(binding));
+    boolean hasTokens = !config.getString(TokenGuard.SETTING).isEmpty();
+    if (!hasTokens) {
+      publish(system, local);
+    }
+    var unused = stop.thenRun(local::withdraw).thenRun(() -> server.terminate(binding));
     LOG.info(
         "The server for operators listens at {}://{}:{}{}",
         https.isPresent() ? "https" : "http",
         host,
         port,
-        hasTokens || address.isLoopbackAddress() ? "" : ", but " + RESTRICTION);
+        hasTokens ? "" : ", and its admin token is in " + local.file());
+  }
+
+  /** A failure does not stop the node, because any user of the machine could cause it. */
+  private static void publish(ActorSystem<?> system, LocalToken local) {
+    Runnable write =
+        () -> {
+          try {
+            local.publish();
+          } catch (IOException e) {
+            LOG.error(
+                "The server for operators cannot write its admin token to {} ({}), so nobody can"
+                    + " use it. Correct that, or name a file of tokens in {}.",
+                local.file(),
+                e.toString(),
+                TokenGuard.SETTING);
+          }
+        };
+    write.run();
+    system.classicSystem().registerOnTermination(local::withdraw);
+    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    system.scheduler().scheduleWithFixedDelay(TOKEN_REWRITE, TOKEN_REWRITE, write, blocking);
   }
 
   private static InetAddress resolve(String host) {
@@ -128,14 +146,14 @@ final class AdminServer implements OperatorServer {
   }
 
   private static Route ofNode(ActorSystem<?> system) {
-    return concat(AdminRoutes.of(system), AdminRoutes.page(), AdminRoutes.metrics(system));
+    return concat(UnguardedRoutes.of(system), AdminRoutes.page(), UnguardedRoutes.metrics(system));
   }
 
   private static Route ofClient(ActorSystem<?> system, RaftRemote client) {
     CompletableFuture<String> replaced = client.whenReplaced().toCompletableFuture();
     return concat(
         AdminRoutes.health(any -> CompletableFuture.completedStage(health(client, replaced))),
-        AdminRoutes.metrics(system),
+        UnguardedRoutes.metrics(system),
         complete(AdminRoutes.error(StatusCodes.NOT_FOUND, "no-node", NO_NODE)));
   }
 
@@ -146,19 +164,6 @@ final class AdminServer implements OperatorServer {
     return client.clusterId().isPresent()
         ? new NodeHealth(true, true, List.of())
         : new NodeHealth(true, false, List.of("no node has answered this client yet"));
-  }
-
-  /**
-   * The server's address decides, and not that of the caller, because a proxy on this machine makes
-   * every caller look local. Load balancers ask for the health under any host name.
-   */
-  private static Route withoutTokens(ActorSystem<?> system, InetAddress address, Route routes) {
-    Pattern open = address.isLoopbackAddress() ? HEALTH : HEALTH_AND_METRICS;
-    Route others =
-        address.isLoopbackAddress()
-            ? new BrowserGuard(system).guard(routes)
-            : complete(AdminRoutes.error(StatusCodes.FORBIDDEN, "forbidden", RESTRICTION));
-    return extractUnmatchedPath(path -> open.matcher(path).matches() ? routes : others);
   }
 
   private static ServerBinding await(

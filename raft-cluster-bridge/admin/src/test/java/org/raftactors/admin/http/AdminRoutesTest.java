@@ -67,7 +67,8 @@ class AdminRoutesTest {
 
   @Test
   void metrics_nameTheirArtifact_ifItIsMissing() throws Exception {
-    var binding = Http.get(system).newServerAt("127.0.0.1", 0).bind(AdminRoutes.metrics(system));
+    var binding =
+        Http.get(system).newServerAt("127.0.0.1", 0).bind(UnguardedRoutes.metrics(system));
     address = "http://127.0.0.1:" + binding.toCompletableFuture().join().localAddress().getPort();
 
     HttpResponse<byte[]> answer = send("GET", "/metrics");

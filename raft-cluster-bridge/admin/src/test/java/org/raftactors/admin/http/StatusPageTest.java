@@ -385,6 +385,18 @@ class StatusPageTest {
   }
 
   @Test
+  void page_takesTheTokenOfALinkOutOfItsAddress() {
+    browser.get(address + "/shop/");
+    browser.executeScript("sessionStorage.clear()");
+
+    browser.get(address + "/locked/#token=sesame");
+
+    shows("#nodes", "n3");
+    assertThat(browser.getCurrentUrl()).isEqualTo(address + "/locked/");
+    browser.executeScript("sessionStorage.clear()");
+  }
+
+  @Test
   void application_keepsItsOwnPaths_unlessItAddsThePage() {
     for (String path : List.of("/shop/", "/shop/ui/page.js")) {
       browser.get(address + path);

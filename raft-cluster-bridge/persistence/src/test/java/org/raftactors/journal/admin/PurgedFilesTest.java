@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.Http;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.admin.http.AdminRoutes;
+import org.raftactors.admin.http.UnguardedRoutes;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
@@ -111,7 +111,7 @@ class PurgedFilesTest {
   private String serve(int node) {
     var server = Http.get(nodes.system(node)).newServerAt("127.0.0.1", 0);
     return "http://127.0.0.1:"
-        + await(server.bind(AdminRoutes.of(nodes.system(node)))).localAddress().getPort();
+        + await(server.bind(UnguardedRoutes.of(nodes.system(node)))).localAddress().getPort();
   }
 
   private String admin(int status, String... arguments) throws InterruptedException {

@@ -39,7 +39,7 @@ class IncidentsTest {
   void tour_demandsTheFindingOfEachIncident() {
     assertThat(findingsOfATour(3, Map.of(StateDisk.SETTING, true, SecondLedger.SETTING, true)))
         .contains("snapshots-fail", "state-machine-slow", "unstable-leader", "replica-behind")
-        .contains("state-store-full", "application-differs", "plain-text", "overloaded")
+        .contains("state-store-full", "application-differs", "overloaded")
         .contains("node-stopped", "no-spare-voter", "key-not-owned", "reshaping");
   }
 }

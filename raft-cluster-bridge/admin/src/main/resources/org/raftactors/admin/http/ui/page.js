@@ -21,6 +21,15 @@ let request;
 let timer;
 const searches = {};
 
+// A link can bring a token as "#token=...", which no browser sends to the server. It must not stay in the address.
+function takeToken() {
+  const token = /^#token=([!-~]+)$/.exec(location.hash)?.[1];
+  if (token) {
+    sessionStorage.setItem(TOKEN, token);
+    history.replaceState(null, '', location.pathname + location.search);
+  }
+}
+
 function stop() {
   clearTimeout(timer);
   request?.abort();
@@ -194,6 +203,7 @@ byId('search').addEventListener('submit', event => {
 });
 
 window.addEventListener('hashchange', () => {
+  takeToken();
   hideRows();
   data = undefined;
   problem = '';
@@ -209,4 +219,5 @@ document.addEventListener('visibilitychange', () => {
 });
 
 setInterval(showFreshness, 1000);
+takeToken();
 refresh();

@@ -382,7 +382,6 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
             .anyMatch(it -> SecondLedger.holds(it, SecondLedger.KEYS.get(0)));
     machine.settings().put(SecondLedger.SETTING, true);
     machine.settings().put(SecondLedger.COUNT_SETTING, 3);
-    machine.settings().put("raft-actors.security.plain-text", "");
     machine.settings().put("raft-actors.node.client.max-in-flight", Visit.MOST_IN_FLIGHT);
     machine.kill();
     machine.start();
@@ -391,7 +390,6 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
     scene.inquiry.awaitDuring(
         () -> visit.get(victim, () -> burstOfReads(victim, scene.key)),
         isCreated ? Due.of("application-differs").at(scene.node()) : Due.of("application-waits"),
-        Due.of("plain-text").at(scene.node()),
         Due.of("overloaded").at(scene.node()));
   }
 

@@ -276,7 +276,7 @@ public record NodeFacts(
    *
    * @param validMillis time until its certificate expires, negative afterwards; empty without TLS
    * @param problems of its own certificate and files
-   * @param plainText listeners beyond loopback that are neither encrypted nor declared as plain
+   * @param plainText is sent empty, because release 0.8.0 cannot read these facts without it
    * @param refusals recent ones between it and other nodes, the newest first
    */
   public record Tls(

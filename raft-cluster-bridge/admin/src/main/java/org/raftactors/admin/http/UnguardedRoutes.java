@@ -1,0 +1,32 @@
+package org.raftactors.admin.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.raftactors.cluster.RaftNode;
+
+/** The routes of {@link AdminRoutes}, for a server of this project that checks the callers. */
+@InternalApi
+public final class UnguardedRoutes {
+
+  private UnguardedRoutes() {}
+
+  /** {@return the routes of {@link AdminRoutes#of}} */
+  public static Route of(ActorSystem<?> system) {
+    return concat(
+        AdminRoutes.of(new RunningNode(system)),
+        new ReadinessRoutes(system).create(),
+        new MessageRoutes(RaftNode.get(system).cluster()).create(),
+        new CallRoutes(RaftNode.get(system).cluster().calls()).create(),
+        new PointRoutes(system).create(),
+        new PurgeRoutes(RaftNode.get(system)).create(),
+        new PartitionRoutes(RaftNode.get(system)).create());
+  }
+
+  /** {@return the route of {@link AdminRoutes#metrics}} */
+  public static Route metrics(ActorSystem<?> system) {
+    return new MetricsRoute(system).create();
+  }
+}
