@@ -26,8 +26,8 @@ public interface StateMachineFactory<C, Q, R> {
    *
    * <p>If this throws, the replica stops. A singleton, such as an injected bean, would mix the
    * states of all partitions, and apply commands twice after a restart. A replica therefore fails
-   * if it gets an instance that is still open anywhere in the process, and warns if it gets a
-   * closed instance. The library cannot detect separate wrappers around one shared object.
+   * if it gets an instance that any replica of the process has got before. The library cannot
+   * detect separate wrappers around one shared object.
    *
    * <p>Only an instance that cannot hold state may be shared. All its fields, including static
    * fields, must be final. The declared type of each field must be a primitive type, {@code
@@ -38,7 +38,7 @@ public interface StateMachineFactory<C, Q, R> {
    * @param partition partition that the state machine belongs to
    * @return a fresh one, or one that says by {@link StateMachine#durableIndex()} how far its own
    *     storage has got; a new instance for each call, since a replica fails if it is given an
-   *     instance that is still open
+   *     instance a second time
    */
   StateMachine<C, Q, R> create(PartitionId partition);
 

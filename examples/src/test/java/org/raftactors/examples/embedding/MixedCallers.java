@@ -57,7 +57,7 @@ final class MixedCallers implements DiskMachine<String, String, String> {
   /** The callers' threads lack it, as those of the common pool do in a jar of Spring Boot. */
   private final ClassLoader own = new ClassLoader(getClass().getClassLoader()) {};
 
-  private final Set<String> wrong = ConcurrentHashMap.newKeySet();
+  private final transient Set<String> wrong = ConcurrentHashMap.newKeySet();
 
   /** Runs with the agent. The argument is a folder for the data. */
   public static void main(String[] args) {

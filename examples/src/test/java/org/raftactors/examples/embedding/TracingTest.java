@@ -140,7 +140,8 @@ class TracingTest {
     // #install
     Calls<Command> calls =
         Calls.of(Command.class).on("charge", Charge.class, (call, it) -> charge(call.key()));
-    return RaftApplication.of(CODECS, StateStore.get(system).recording(new Shop(), calls));
+    return RaftApplication.of(
+        CODECS, StateStore.get(system).recording(new SharingMachine<>(new Shop()), calls));
   }
 
   private Command charge(String key) throws IOException {
@@ -357,7 +358,7 @@ class TracingTest {
     try {
       RaftTracing.install(system, openTelemetry);
       StateMachineFactory<Command, String, Long> factory =
-          StateStore.get(system).factory(new Shop());
+          StateStore.get(system).factory(new SharingMachine<>(new Shop()));
       var client = spawn(system, 3, RaftApplication.of(CODECS, factory)).client();
 
       Span caller = traced(() -> done(client.proposeOnce(new Count(SHOP), id("traced"))));

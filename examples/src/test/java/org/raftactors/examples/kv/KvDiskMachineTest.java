@@ -14,6 +14,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
@@ -36,7 +37,8 @@ class KvDiskMachineTest {
     ReplicaSpec spec = new ReplicaSpec("c", P1, new ReplicaId(1), List.of(new ReplicaId(1)));
     KvStateMachine heap = new KvStateMachine();
     try (StateStore store = StateStore.temporary(folder)) {
-      var disk = store.factory(new Observed()).create(ReplicaContext.of(spec, keys));
+      var disk =
+          store.factory(new SharingMachine<>(new Observed())).create(ReplicaContext.of(spec, keys));
       for (int index = 1; index <= COMMANDS + KEYS; index++) {
         String key = "k" + (index > COMMANDS ? index % KEYS : random.nextInt(KEYS));
         KvCommand command = index > COMMANDS ? new KvCommand.Delete(key) : anyCommand(key);

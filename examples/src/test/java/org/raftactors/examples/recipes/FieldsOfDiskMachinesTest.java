@@ -1,7 +1,7 @@
 package org.raftactors.examples.recipes;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.raftactors.PlainCodecs.TEXT;
 
 import java.lang.reflect.Proxy;
@@ -16,7 +16,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 import org.raftactors.state.store.FieldCheck;
 
-/** The check of fields accepts every machine that release 0.3.0 accepts, and finds outboxes. */
+/** The check of fields accepts unusual machines without state, and refuses outboxes. */
 class FieldsOfDiskMachinesTest {
 
   private record Holding(Object held) implements DiskMachine<String, String, String> {
@@ -29,6 +29,12 @@ class FieldsOfDiskMachinesTest {
     public String query(String query, DiskState state) {
       return query;
     }
+  }
+
+  private static void assertRefused(DiskMachine<String, String, String> machine) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> FieldCheck.refuseState(machine))
+        .withMessageContainingAll("Remove the Outbox", "Rows.send");
   }
 
   private record Link(Object next) {}
@@ -67,9 +73,9 @@ class FieldsOfDiskMachinesTest {
   }
 
   @Test
-  void outboxInAnImmutableList_isFound() {
-    assertThat(FieldCheck.warnOfState(new Holding(outbox()))).hasSize(1);
-    assertThat(FieldCheck.warnOfState(new Holding(List.of(outbox())))).hasSize(1);
+  void outboxInAnImmutableList_isRefused() {
+    assertRefused(new Holding(outbox()));
+    assertRefused(new Holding(List.of(outbox())));
   }
 
   private static final class Outer {
@@ -89,7 +95,7 @@ class FieldsOfDiskMachinesTest {
   }
 
   @Test
-  void outboxOfTheEnclosingObject_isFound() {
-    assertThat(FieldCheck.warnOfState(new Outer().new Inner())).hasSize(1);
+  void outboxOfTheEnclosingObject_isRefused() {
+    assertRefused(new Outer().new Inner());
   }
 }

@@ -35,6 +35,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Post;
@@ -77,7 +78,8 @@ class KeyMessageAccidentsTest {
   }
 
   private RaftApplication<String, String, String> application(ActorSystem<?> system) {
-    return RaftApplication.of(Notes.CODECS, StateStore.get(system).factory(new Watched()));
+    return RaftApplication.of(
+        Notes.CODECS, StateStore.get(system).factory(new SharingMachine<>(new Watched())));
   }
 
   @BeforeEach

@@ -19,6 +19,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -64,7 +65,8 @@ class ManyKeyMessagesTest {
   }
 
   private RaftApplication<String, String, String> application(ActorSystem<?> system) {
-    return RaftApplication.of(Notes.CODECS, StateStore.get(system).factory(new Fan()));
+    return RaftApplication.of(
+        Notes.CODECS, StateStore.get(system).factory(new SharingMachine<>(new Fan())));
   }
 
   private static long liveHeap() {

@@ -13,13 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
@@ -33,9 +30,6 @@ import org.raftactors.examples.recipes.Transfers.Open;
 import org.raftactors.examples.recipes.Transfers.Query;
 import org.raftactors.examples.recipes.Transfers.Result;
 import org.raftactors.examples.recipes.Transfers.Send;
-import org.raftactors.state.DiskMachine;
-import org.raftactors.state.DiskState;
-import org.raftactors.state.StateStore;
 
 /** What a node reports about an {@link Outbox} that has lost messages, or is going to. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
@@ -182,41 +176,5 @@ class OutboxAuditTest {
     startRelay();
 
     eventually(() -> assertThat(findings()).contains("messages-differ"));
-  }
-
-  private static final class OutboxOnDisk implements DiskMachine<String, String, String> {
-    private final Outbox<String, String> letters =
-        Outbox.of(PlainCodecs.TEXT, PlainCodecs.TEXT, (at, each) -> "", (at, each, result) -> {});
-
-    @Override
-    public String apply(ApplyContext context, String key, DiskState state) {
-      return letters.send(context, key, "other", "lost").name();
-    }
-
-    @Override
-    public String query(String key, DiskState state) {
-      return key;
-    }
-  }
-
-  @Test
-  void outboxInADiskMachine_isACriticalFinding() {
-    cluster =
-        TestCluster.builderPerSystem(
-                system ->
-                    RaftApplication.of(
-                        Notes.CODECS, StateStore.get(system).factory(new OutboxOnDisk())))
-            .nodes(1)
-            .start();
-
-    assertThat(cluster.await(operator().explain()).findings())
-        .filteredOn(finding -> finding.code().equals("outbox-on-disk"))
-        .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.severity()).isEqualTo(Finding.Severity.CRITICAL);
-              assertThat(finding.text()).contains("OutboxOnDisk.letters");
-              assertThat(finding.remedy()).contains("Rows.send");
-            });
   }
 }

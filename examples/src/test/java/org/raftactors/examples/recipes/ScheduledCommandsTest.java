@@ -17,6 +17,7 @@ import org.raftactors.Codecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -86,7 +87,9 @@ class ScheduledCommandsTest {
                   StateStore store = StateStore.get(system);
                   return RaftApplication.of(
                       CODECS,
-                      records.get() ? store.recording(new Alarms()) : store.factory(new Alarms()));
+                      records.get()
+                          ? store.recording(new SharingMachine<>(new Alarms()))
+                          : store.factory(new SharingMachine<>(new Alarms())));
                 })
             .nodes(1)
             .settings(

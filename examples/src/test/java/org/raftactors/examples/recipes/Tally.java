@@ -26,8 +26,8 @@ import org.raftactors.state.StateStore;
  */
 final class Tally implements DiskMachine<String, String, String> {
 
-  final Set<String> fixed = ConcurrentHashMap.newKeySet();
-  final Queue<String> calls = new ConcurrentLinkedQueue<>();
+  final transient Set<String> fixed = ConcurrentHashMap.newKeySet();
+  final transient Queue<String> calls = new ConcurrentLinkedQueue<>();
 
   RaftApplication<String, String, String> application(ActorSystem<?> system) {
     return RaftApplication.of(Notes.CODECS, StateStore.get(system).recording(this));

@@ -28,6 +28,7 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftTracing;
 import org.raftactors.core.post.Letter;
+import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.examples.released.Accounts.Account;
 import org.raftactors.examples.released.Accounts.Charge;
 import org.raftactors.examples.released.Accounts.Command;
@@ -79,7 +80,9 @@ final class AccountNode implements AutoCloseable {
     node = RaftNode.get(system);
     Calls<Command> calls = Calls.of(Command.class).on("charge", Charge.class, this::charge);
     var application =
-        RaftApplication.of(Accounts.CODECS, StateStore.get(system).recording(new Noting(), calls));
+        RaftApplication.of(
+            Accounts.CODECS,
+            StateStore.get(system).recording(new SharingMachine<>(new Noting()), calls));
     get(node.start(application));
     cluster = node.cluster();
     client = node.client(application);

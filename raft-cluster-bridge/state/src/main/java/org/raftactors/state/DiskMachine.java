@@ -7,7 +7,10 @@ import org.raftactors.ApplyContext;
  * key. The library takes the snapshots, restores them, and splits and merges the partition.
  *
  * <p>One instance serves all replicas of a node, from several threads at once. It must therefore
- * keep nothing in its fields that changes.
+ * keep nothing in its fields that changes. {@link StateStore} refuses a machine with a field that
+ * is not final, or that holds a mutable collection, an array, an atomic value or an outbox. That
+ * includes the fields of the objects that it holds, if their classes are in its package or below
+ * it. Declare a field as {@code transient} if no row or result depends on it, as with a metric.
  *
  * <p>With {@link StateStore#recording}, only the leader runs a command, and there are two rules:
  * touch only the rows of the command's key, and have no effect outside the rows. {@link

@@ -3,16 +3,12 @@ package org.raftactors.state;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.internal.commands.calls.CallKind;
-import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.store.FieldCheck;
@@ -67,8 +63,7 @@ public final class StateStore implements Extension, AutoCloseable {
   private static final class Id extends AbstractExtensionId<StateStore> {
     @Override
     public StateStore createExtension(ExtendedActorSystem system) {
-      return new StateStore(
-          Stores.of(system), false, Posts.get(Adapter.toTyped(system)).outboxFields());
+      return new StateStore(Stores.of(system), false);
     }
   }
 
@@ -76,10 +71,8 @@ public final class StateStore implements Extension, AutoCloseable {
 
   private final SharedDatabase database;
   private final boolean temporary;
-  private final Set<String> outboxFields;
 
-  private StateStore(SharedDatabase database, boolean temporary, Set<String> outboxFields) {
-    this.outboxFields = outboxFields;
+  private StateStore(SharedDatabase database, boolean temporary) {
     this.database = database;
     this.temporary = temporary;
   }
@@ -127,7 +120,7 @@ public final class StateStore implements Extension, AutoCloseable {
    * @throws java.io.UncheckedIOException if the folder cannot be made
    */
   public static StateStore temporary(Path directory) {
-    return new StateStore(Stores.temporary(directory), true, ConcurrentHashMap.newKeySet());
+    return new StateStore(Stores.temporary(directory), true);
   }
 
   /**
@@ -148,13 +141,15 @@ public final class StateStore implements Extension, AutoCloseable {
    *
    * <p>This raises the cluster to format level 6. Writes are rejected as {@code level-not-raised}
    * while a node runs a release before 0.5.0. Several applications of a node may each have a
-   * factory of the same store. The log warns of each field of the machine that can hold state.
+   * factory of the same store.
    *
    * @param machine runs the commands of all leaders, and the queries of all replicas
    * @param <C> commands
    * @param <Q> queries
    * @param <R> results
    * @return the factory for the application
+   * @throws IllegalArgumentException if a field of the machine can {@linkplain DiskMachine hold
+   *     state}
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> recording(DiskMachine<C, Q, R> machine) {
     return make(machine, true, List.of());
@@ -198,7 +193,7 @@ public final class StateStore implements Extension, AutoCloseable {
 
   private <C, Q, R> StateMachineFactory<C, Q, R> make(
       DiskMachine<C, Q, R> machine, boolean records, List<CallKind> kinds) {
-    outboxFields.addAll(FieldCheck.warnOfState(machine));
+    FieldCheck.refuseState(machine);
     return temporary
         ? new TemporaryFactory<>(database, machine)
         : new DiskMachineFactory<>(database, machine, records, kinds);

@@ -7,8 +7,6 @@ import java.util.Map;
 import org.raftactors.StateMachine;
 import org.raftactors.internal.support.util.WeakIdentity;
 import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.ThrottledLog;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machines that the application has handed out in this process, by identity. Two replicas
@@ -20,18 +18,15 @@ final class MachineInstances {
   /** The owner of an instance that has been closed. */
   private static final String NOBODY = "";
 
-  private final ThrottledLog log =
-      new ThrottledLog(LoggerFactory.getLogger(MachineInstances.class));
   private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
   private final Map<WeakIdentity, String> owners = new HashMap<>();
 
   /**
-   * Notes the owner of an instance. An instance that was closed before is accepted with a warning,
-   * because it does no harm if it resets itself or keeps its whole state in storage of its own. An
-   * instance that cannot hold state may be shared.
+   * Notes the owner of an instance. An instance that cannot hold state may be shared.
    *
    * @param owner label of the replica
-   * @throws StateMachineFailure if the instance is open already; it must not be closed then
+   * @throws StateMachineFailure if the instance has been handed out before; it must not be closed
+   *     then
    */
   synchronized void opened(StateMachine<?, ?, ?> instance, String owner) {
     for (Reference<?> gone = collected.poll(); gone != null; gone = collected.poll()) {
@@ -40,26 +35,17 @@ final class MachineInstances {
     String type = instance.getClass().getName();
     WeakIdentity identity = new WeakIdentity(instance, collected);
     String former = owners.get(identity);
-    if (former != null && StatelessClasses.contains(instance.getClass())) {
-      return;
-    } else if (former != null && !former.equals(NOBODY)) {
+    if (former == null) {
+      owners.put(identity, owner);
+    } else if (!StatelessClasses.contains(instance.getClass())) {
       // The replicas of different groups of plain actors have the same labels.
       String other =
           former.equals(owner) ? "it, or a replica of another group or cluster," : former;
+      String use = former.equals(NOBODY) ? "has been used and closed" : other + " already uses";
       throw new StateMachineFailure(
           FailureCode.SHARED_INSTANCE,
-          ("%s was given the instance of %s that %s already uses: the factory must make a new state"
-                  + " machine for each call")
-              .formatted(owner, type, other));
-    }
-    owners.put(identity, owner);
-    if (former != null) {
-      log.warn(
-          "{} was given an instance of {} that has been used and closed before. If that instance"
-              + " still holds its state, commands are applied twice: the factory must make a new"
-              + " state machine for each call",
-          owner,
-          type);
+          "%s was given the instance of %s that %s: the factory must make a new state machine for each call"
+              .formatted(owner, type, use));
     }
   }
 

@@ -90,6 +90,19 @@ class MachineInstancesTest {
   }
 
   @Test
+  void closedInstance_isRefused_unlessItCannotHoldState() {
+    Counting used = new Counting();
+    for (Echo machine : List.of(used, Constant.INSTANCE)) {
+      instances.opened(machine, "p1/r1");
+      instances.closed(machine);
+    }
+
+    assertThatThrownBy(() -> instances.opened(used, "p1/r1"))
+        .hasMessageContainingAll("used and closed", "a new state machine for each call");
+    assertThatCode(() -> instances.opened(Constant.INSTANCE, "p1/r1")).doesNotThrowAnyException();
+  }
+
+  @Test
   void instanceThatCanHoldState_isRefused() {
     for (Echo machine :
         List.of(

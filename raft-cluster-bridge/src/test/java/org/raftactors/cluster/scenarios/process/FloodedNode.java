@@ -49,10 +49,11 @@ final class FloodedNode implements DiskMachine<String, String, byte[]> {
   private static final Duration SHORT = Duration.ofSeconds(2);
 
   private final ActorSystem<Void> system;
-  private final RaftClient<String, String, byte[]> client;
-  private final Map<String, Long> figures = new ConcurrentSkipListMap<>();
-  private final AtomicLong committed = new AtomicLong();
-  private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+  private final transient RaftClient<String, String, byte[]> client;
+  private final transient Map<String, Long> figures = new ConcurrentSkipListMap<>();
+  private final transient AtomicLong committed = new AtomicLong();
+  private transient volatile CompletableFuture<Boolean> gate =
+      CompletableFuture.completedFuture(true);
 
   private FloodedNode(ActorSystem<Void> system) {
     this.system = system;

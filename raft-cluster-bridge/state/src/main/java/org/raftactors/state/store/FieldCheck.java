@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.annotation.InternalApi;
@@ -19,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the fields in which a {@link DiskMachine} can keep state. It also looks into the objects
- * that these fields hold, if their classes come from the same jar or folder as the machine's class.
- * It leaves out codecs, loggers and Pekko's extensions, which are services of the whole node.
+ * Refuses a {@link DiskMachine} that can keep state in a field. It also looks into the objects that
+ * the fields hold, if their classes are in the package of the machine's class, or below it. It
+ * leaves out transient fields, and codecs, loggers and Pekko's extensions, which are services of
+ * the whole node.
  */
 @InternalApi
 public final class FieldCheck {
@@ -41,30 +41,46 @@ public final class FieldCheck {
 
   private final Object machine;
   private final Set<Field> seen = new HashSet<>();
-  private final List<String> outboxes = new ArrayList<>();
+  private final List<String> withState = new ArrayList<>();
+  private boolean hasOutbox;
 
   private FieldCheck(Object machine) {
     this.machine = machine;
   }
 
-  /** Logs each field that can hold state, and returns the names of the fields with an outbox. */
-  public static List<String> warnOfState(DiskMachine<?, ?, ?> machine) {
+  /** Throws an {@link IllegalArgumentException} that names each field which can hold state. */
+  public static void refuseState(DiskMachine<?, ?, ?> machine) {
     FieldCheck check = new FieldCheck(machine);
     try {
       check.inspect(machine, 0);
     } catch (IllegalAccessException | RuntimeException | LinkageError e) {
       LOG.debug("the fields of {} cannot be read", machine.getClass().getName(), e);
     }
-    return check.outboxes;
+    if (!check.withState.isEmpty()) {
+      throw new IllegalArgumentException(
+          ("the DiskMachine %s can keep state in %s. All partitions of a node would share that"
+               + " state, and a restart would lose it. %s")
+              .formatted(
+                  machine.getClass().getName(),
+                  String.join(", ", check.withState),
+                  check.hasOutbox
+                      ? "Remove the Outbox and its relay, and send commands with Rows.send"
+                      : "Keep state in rows, and make each field final and immutable, as with"
+                          + " Map.copyOf. Declare a field as transient if no row or result depends"
+                          + " on it, and declare an inner class as static"));
+    }
   }
 
   private void inspect(Object object, int depth) throws IllegalAccessException {
     if (depth > DEEPEST) {
       return;
     }
-    for (Class<?> type = object.getClass(); isOwn(type); type = type.getSuperclass()) {
+    for (Class<?> type = object.getClass(); isOwn(type, depth); type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        boolean ofCompiler = field.isSynthetic() && !field.getName().matches("(val|this)\\$.*");
+        boolean ofCompiler =
+            field.isSynthetic()
+                ? !field.getName().matches("(val|this)\\$.*")
+                : field.getName().startsWith("CGLIB$"); // Spring's proxies have such fields.
         if (!ofCompiler && field.trySetAccessible() && seen.add(field)) {
           inspect(field, field.get(object), depth);
         }
@@ -72,11 +88,10 @@ public final class FieldCheck {
     }
   }
 
-  private boolean isOwn(Class<?> type) {
-    return type != Object.class
-        && Objects.equals(
-            type.getProtectionDomain().getCodeSource(),
-            machine.getClass().getProtectionDomain().getCodeSource());
+  /** The jar tells nothing about a held object, because one jar may contain all libraries. */
+  private boolean isOwn(Class<?> type, int depth) {
+    String own = machine.getClass().getPackageName() + ".";
+    return type != Object.class && (depth == 0 || (type.getPackageName() + ".").startsWith(own));
   }
 
   private void inspect(Field field, @Nullable Object value, int depth)
@@ -84,21 +99,16 @@ public final class FieldCheck {
     String name = field.getDeclaringClass().getName() + "." + field.getName();
     boolean isStatic = Modifier.isStatic(field.getModifiers());
     if ((value == null ? field.getType() : value.getClass()).getName().equals(OUTBOX)) {
-      outboxes.add(name);
-      LOG.error(
-          "the DiskMachine has an Outbox in the field {}. No snapshot includes that outbox, so its"
-              + " messages are lost at a restart while the rows stay. Remove the outbox and its"
-              + " relay, and send commands with Rows.send",
-          name);
-    } else if (value instanceof Codec || value instanceof Logger || value instanceof Extension) {
+      hasOutbox = true;
+      withState.add(name);
+    } else if (Modifier.isTransient(field.getModifiers())
+        || value instanceof Codec
+        || value instanceof Logger
+        || value instanceof Extension) {
       return;
     } else if (!Modifier.isFinal(field.getModifiers())
         || (value != null && (value.getClass().isArray() ? !isStatic : isMutable(value)))) {
-      LOG.warn(
-          "the DiskMachine can keep state in the field {}. All partitions of a node share that"
-              + " field, and a restart loses it, so replicas differ if commands depend on it. Keep"
-              + " state in rows, and make every other field final and immutable",
-          name);
+      withState.add(name);
     } else if ((value instanceof Map<?, ?> map ? map.values() : value)
         instanceof Collection<?> all) {
       for (Object each : all.stream().limit(MOST_ELEMENTS).toList()) {

@@ -1,11 +1,10 @@
 package org.raftactors.state.store;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,12 +12,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.Extension;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.slf4j.LoggerFactory;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.StateStore;
 
 @SuppressWarnings("unused") // The check reads the fields by reflection.
 class FieldCheckTest {
@@ -31,6 +32,8 @@ class FieldCheckTest {
         new Extension() {
           private final AtomicLong calls = new AtomicLong();
         };
+    private final transient AtomicLong metric = new AtomicLong();
+    private final RowRange ofALibrary = RowRange.withPrefix("entry/");
     private final BigDecimal fee = BigDecimal.ONE;
     private final Thread.State constant = Thread.State.NEW;
 
@@ -51,35 +54,24 @@ class FieldCheckTest {
 
   private static final class Stateful extends Clean {
     private static final AtomicLong TOTAL = new AtomicLong();
-    private final transient Map<String, Long> balances = new HashMap<>();
+    private final Map<String, Long> balances = new HashMap<>();
     private final Cache cache = new Cache();
     private long count;
   }
 
-  private static List<String> warnings(DiskMachine<?, ?, ?> machine) {
-    Logger logger = (Logger) LoggerFactory.getLogger(DiskMachine.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.addAppender(lines);
-    try {
-      assertThat(FieldCheck.warnOfState(machine)).as("outboxes").isEmpty();
-    } finally {
-      logger.detachAppender(lines);
+  @Test
+  void constantsAndTransientFields_areAccepted() {
+    assertThatCode(() -> FieldCheck.refuseState(new Clean())).doesNotThrowAnyException();
+  }
+
+  @Test
+  void fieldsWithState_areRefusedByName(@TempDir Path scratch) {
+    try (StateStore store = StateStore.temporary(scratch)) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> store.recording(new Stateful()))
+          .withMessageContainingAll(
+              "Stateful.TOTAL", "Stateful.balances", "Cache.recent", "Stateful.count", "in rows")
+          .withMessageNotContaining("Clean.");
     }
-    return lines.list.stream()
-        .map(line -> line.getFormattedMessage().replaceAll(".*Test\\$(\\S+)\\. All.*", "$1"))
-        .toList();
-  }
-
-  @Test
-  void constants_getNoWarning() {
-    assertThat(warnings(new Clean())).isEmpty();
-  }
-
-  @Test
-  void fieldsWithState_areNamed() {
-    assertThat(warnings(new Stateful()))
-        .containsExactlyInAnyOrder(
-            "Stateful.TOTAL", "Stateful.balances", "Cache.recent", "Stateful.count");
   }
 }
