@@ -50,11 +50,13 @@ import org.raftactors.internal.support.pekko.Versions;
  * uses a Jackson module merely because it is on the class path.
  *
  * <p>Fields that the class does not know are refused: a replica of an older release must not apply
- * a part of a command that a newer one applies as a whole. So is text that is not UTF-8: half a
- * surrogate pair can neither be written nor read.
+ * a part of a command that a newer one applies as a whole. Jackson's {@code ignoreUnknown} does not
+ * change that. Only an empty collection is skipped, and a field that {@code @JsonIgnoreProperties}
+ * names. Text that is not UTF-8 is refused too: half a surrogate pair can neither be written nor
+ * read.
  *
  * <p>{@link #of} writes an {@code OffsetDateTime} or {@code ZonedDateTime} as the instant that it
- * is, and reads it in UTC.
+ * is, and reads it in UTC. So a new command, row, message or result with another offset is refused.
  *
  * <h2>Switching to the codecs for Scala and Kotlin</h2>
  *
@@ -104,17 +106,9 @@ public final class CborCodec<T> implements Codec<T> {
   private final ObjectWriter writer;
   private final Reading reading;
   private final ObjectReader reader;
-  private final @Nullable CborExactReader exactReader;
+  private final CborExactReader exactReader;
   private final @Nullable JacksonMigration migration;
   private final @Nullable CborLanguage language;
-
-  private CborCodec(
-      Class<T> type,
-      CBORMapper mapper,
-      @Nullable JacksonMigration migration,
-      @Nullable CborLanguage language) {
-    this(type, mapper, migration, language, Reading.LENIENT);
-  }
 
   private CborCodec(
       Class<T> type,
@@ -130,7 +124,8 @@ public final class CborCodec<T> implements Codec<T> {
     this.reading = reading;
     this.reader = options.apply(mapper.readerFor(type));
     this.exactReader =
-        reading.isExact() ? new CborExactReader(type, mapper, options, reading.isDefault()) : null;
+        new CborExactReader(
+            type, mapper, options, reading.isExact(), reading.isDefault(), language);
     this.migration = migration;
     this.language = language;
   }
@@ -148,7 +143,7 @@ public final class CborCodec<T> implements Codec<T> {
    */
   public static <T> CborCodec<T> of(Class<T> type) {
     Versions.requireForCodec();
-    return new CborCodec<>(type, CborMappers.inUtc(), null, null);
+    return new CborCodec<>(type, CborMappers.inUtc(), null, null, Reading.LENIENT);
   }
 
   /**
@@ -165,7 +160,7 @@ public final class CborCodec<T> implements Codec<T> {
    */
   public static <T> CborCodec<T> evolving(Class<T> type) {
     Versions.requireForCodec();
-    return new CborCodec<>(type, CborMappers.withOffsets(), null, null);
+    return new CborCodec<>(type, CborMappers.withOffsets(), null, null, Reading.LENIENT);
   }
 
   /**
@@ -183,7 +178,7 @@ public final class CborCodec<T> implements Codec<T> {
   public static <T> CborCodec<T> evolving(Class<T> type, JacksonMigration migration) {
     CborVersion.check(migration.currentVersion());
     Versions.requireForCodec();
-    return new CborCodec<>(type, CborMappers.withOffsets(), migration, null);
+    return new CborCodec<>(type, CborMappers.withOffsets(), migration, null, Reading.LENIENT);
   }
 
   /**
@@ -194,6 +189,8 @@ public final class CborCodec<T> implements Codec<T> {
    *   <li>A sealed type needs no annotation. Each value stores the simple name of its class, unless
    *       {@code @JsonTypeName} or {@code @JsonSubTypes} gives another name. If the type has
    *       {@code @JsonTypeInfo}, that annotation decides the form and the default names.
+   *   <li>A value that was stored before its record joined a sealed type is read as the only class
+   *       of that type which reads it exactly, or else refused.
    *   <li>A record is stored by its components. Getters without a Jackson annotation are ignored.
    *   <li>A missing primitive parameter of a constructor is refused. Nulls and empty {@code
    *       Optional}s are not written, and a missing reference is read as null or as empty.
@@ -322,7 +319,8 @@ public final class CborCodec<T> implements Codec<T> {
     Versions.requireForCodec();
     CBORMapper mapper = CborMappers.of(language);
     CborErasedTypes.checkRoot(mapper.constructType(type));
-    return new CborCodec<>(type, mapper, migration, language).strict();
+    Reading reading = new Reading(CborMissingFields::strict, true, false);
+    return new CborCodec<>(type, mapper, migration, language, reading);
   }
 
   /**
@@ -346,8 +344,9 @@ public final class CborCodec<T> implements Codec<T> {
 
   /**
    * The same codec, except that it reads a value as it was written or refuses it, also after a
-   * class has changed. {@link #forJava(Class)} always does this. The other codecs let Jackson
-   * convert a field whose type has changed, so that they read 19.99 into a {@code long} as 19.
+   * class has changed. The codecs for Java, Scala and Kotlin always do this. {@link #of} and {@link
+   * #evolving(Class)} also refuse to read 19.99 into a {@code long}, but convert a value that keeps
+   * its text, such as 5 into "5", and read a missing primitive as 0 or false.
    *
    * <ul>
    *   <li>A number can become any type of number that holds it without a loss, and a text can
@@ -355,7 +354,6 @@ public final class CborCodec<T> implements Codec<T> {
    *       time, and no text becomes a number, unless the class itself writes the field so.
    *   <li>A list with equal elements does not become a set, and null does not become a primitive.
    *   <li>A missing primitive that a setter or a field would leave at 0 or false is refused.
-   *   <li>A field that is {@code READ_ONLY} is read, too.
    *   <li>Queries and their answers are checked, as commands and rows are.
    * </ul>
    *
@@ -370,7 +368,9 @@ public final class CborCodec<T> implements Codec<T> {
 
   /**
    * The same codec, except that it skips fields which the class does not know. Use it for results,
-   * so that a node with older code can read the answer of a leader with newer code.
+   * so that a node with older code can read the answer of a leader with newer code. It refuses a
+   * value that also lacks a constructor parameter other than an {@code Optional}, because that
+   * field may have been renamed.
    *
    * <p>Never use it for commands, rows or snapshots. Older code would apply only a part of a
    * command, and would erase the unknown fields of a row when it writes that row again.
@@ -407,15 +407,10 @@ public final class CborCodec<T> implements Codec<T> {
       throw new IllegalArgumentException("null is no " + type.getName());
     }
     byte[] bytes = write(value, maxBytes, maxDepth);
-    if (readsBack()) {
+    if (language != null) {
       LargeStack.FOR_NEW_VALUES.run(CborDepth.isDeep(bytes), () -> checkReadBack(value, bytes));
     }
     return bytes;
-  }
-
-  /** Tells whether {@link #encode} has already checked that its bytes are read as the value. */
-  boolean readsBack() {
-    return language != null;
   }
 
   private void checkReadBack(T value, byte[] bytes) {
@@ -508,7 +503,7 @@ public final class CborCodec<T> implements Codec<T> {
     try {
       return read(inputOf(tree));
     } catch (CodecException refusal) {
-      Object converted = exactReader == null ? null : exactReader.readConverting(inputOf(tree));
+      Object converted = exactReader.readConverting(inputOf(tree));
       if (converted == null) {
         throw refusal;
       }
@@ -529,6 +524,6 @@ public final class CborCodec<T> implements Codec<T> {
 
   @SuppressWarnings("unchecked") // Each reader was made for this type.
   private @Nullable T read(CborExactReader.Input input) throws IOException {
-    return (T) (exactReader == null ? input.readWith(reader) : exactReader.read(input, reader));
+    return (T) exactReader.read(input, reader);
   }
 }

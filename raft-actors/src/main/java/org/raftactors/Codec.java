@@ -22,11 +22,10 @@ import org.raftactors.codec.DefaultCodecs;
  *   <li>If a codec fails for a read, that read is rejected.
  * </ul>
  *
- * <p>A client decodes each command once before sending it. With {@code StateStore.recording}, a
- * command, row, message or result of a {@link CborCodec} is refused before its commit if it cannot
- * be read back, or would come back changed. The default codec also refuses such a query or answer.
- * Any other command that merely differs from its decoded copy is sent, and the client logs one
- * warning for that class.
+ * <p>A client decodes each command once before sending it, and refuses a command that would arrive
+ * as another one. With {@code StateStore.recording}, a row, message or result of a {@link
+ * CborCodec} is also refused before its commit if it cannot be read back, or would come back
+ * changed. The default codec also refuses such a query or answer.
  *
  * @param <T> the values
  */

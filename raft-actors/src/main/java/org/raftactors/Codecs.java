@@ -22,7 +22,8 @@ public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result)
   /**
    * Returns the {@linkplain Codec#of default codecs} of three classes. A command or query with an
    * unknown field is refused, so that older code never executes a part of it. Unknown fields of a
-   * result are skipped, so that an older client can read the answer of a newer leader.
+   * result are skipped, so that an older client can read the answer of a newer leader, unless the
+   * result also lacks a field that is no {@code Optional}, as after a renaming.
    *
    * @param command the class or sealed type of the commands
    * @param query the class or sealed type of the queries

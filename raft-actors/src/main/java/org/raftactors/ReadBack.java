@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.codec.CodecException;
 import org.raftactors.codec.KeyedCodec;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CborDepth;
@@ -8,22 +9,17 @@ import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.LargeStack;
 import org.raftactors.codec.cbor.CborComparison;
 import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Encodes a command and checks that it can be decoded again, because an unreadable command in the
  * log would stop every replica.
  *
- * <p>A command that comes back as another one is told once for each class, by a warning: a codec
- * may leave out on purpose what the state machine does not need.
+ * <p>A command that comes back as another one is refused, too. For a codec of the application,
+ * {@code equals} decides that, so it must compare only what the codec writes.
  */
 public final class ReadBack {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReadBack.class);
-
-  /** Classes are compared until a value was found to differ. */
+  /** Classes are compared until their equals() has turned out to say nothing. */
   private static final ClassValue<Comparability> COMPARABLE =
       new ClassValue<>() {
         @Override
@@ -45,15 +41,15 @@ public final class ReadBack {
    * @param command the command
    * @param <C> commands
    * @return the bytes
-   * @throws IllegalArgumentException if the codec cannot write it, or not read what it has written,
+   * @throws IllegalArgumentException if the codec cannot write it, or not read it back unchanged,
    *     or if the command exceeds both 16 MiB and a sixteenth of the heap
    */
   public static <C> byte[] encode(Codec<C> codec, C command) {
-    return ValueCheck.WARN.encodeCommand(codec, command);
+    return ValueCheck.REFUSE.encodeCommand(codec, command);
   }
 
   /**
-   * Reads a command back that is encoded already.
+   * Reads a command back that another codec than a {@link CborCodec} has encoded.
    *
    * @param codec of commands
    * @param command the command
@@ -62,37 +58,29 @@ public final class ReadBack {
    */
   @InternalApi
   public static <C> void check(Codec<C> codec, C command, byte[] bytes) {
-    if (KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor) {
-      if (!cbor.readsBack()) {
-        ValueCheck.WARN.verify(cbor, command, bytes);
-      }
-      return;
-    }
     C read = decode(codec, command, bytes);
     Comparability comparable = COMPARABLE.get(command.getClass());
-    if (comparable.yes) {
-      compare(codec, command, bytes, read, comparable);
+    if (comparable.yes && differs(codec, command, bytes, read, comparable)) {
+      throw new CodecException(
+          command.getClass().getName()
+              + " is refused, because it would arrive as another command. Its codec must write all"
+              + " that equals() compares. ReadBack.encodeExactly shows both commands");
     }
   }
 
-  private static <C> void compare(
+  private static <C> boolean differs(
       Codec<C> codec, C command, byte[] bytes, C read, Comparability comparable) {
     try {
-      if (!command.equals(read)) {
-        comparable.yes = false;
-        if (isAnother(codec, command, bytes, read)) {
-          LOG.warn(
-              "a command of {} would arrive as another one. Its codec should write all that"
-                  + " equals() compares; ReadBack.encodeExactly shows both",
-              command.getClass().getName());
-        }
+      if (command.equals(read)) {
+        return false;
+      } else if (isAnother(codec, command, bytes, read)) {
+        return true;
       }
     } catch (Throwable e) {
-      ApplicationFailures.rethrowIfFatal(e);
-      comparable.yes = false;
-      LOG.debug(
-          "Commands of {} cannot be compared", command.getClass().getName(), LogText.redact(e));
+      ApplicationFailures.rethrowIfFatal(e); // An equals() that fails says nothing either.
     }
+    comparable.yes = false;
+    return false;
   }
 
   /**
@@ -114,9 +102,7 @@ public final class ReadBack {
   private static <C> void requireSame(Codec<C> codec, C command, byte[] bytes) {
     C read = decode(codec, command, bytes);
     if (KeyedCodec.withoutKeys(codec) instanceof CborCodec) {
-      String change =
-          CborComparison.findChange(
-              command, read, CborComparison.Rigor.ofStored(codec), doubt -> {});
+      String change = CborComparison.findChange(command, read, CborComparison.Rigor.STORED);
       if (change != null) {
         throw new IllegalArgumentException(difference(command, read) + ", but " + change);
       }

@@ -601,7 +601,7 @@ class ChangedTypesTest {
   }
 
   @Test
-  void otherCodecs_convertAsBefore_unlessTheyAreExact() {
+  void otherCodecs_refuseALoss() {
     record Big(scala.math.BigInt amount) {}
     record Options(scala.Option<Long> amount) {}
     record Unique(scala.collection.immutable.Set<Long> amount) {}
@@ -611,17 +611,17 @@ class ChangedTypesTest {
             CborCodec.of(Whole.class),
             CborCodec.evolving(Whole.class).strict(),
             CborCodec.forScala(Whole.class))) {
-      assertThat(read(codec, bytes).amount()).isEqualTo(19);
+      assertThatThrownBy(() -> read(codec, bytes)).hasMessageContaining("\"amount\"");
       assertThatThrownBy(() -> read(codec.exact(), bytes)).hasMessageContaining("\"amount\"");
     }
-    assertThatThrownBy(() -> read(CborCodec.forScala(Options.class).exact(), bytes))
+    assertThatThrownBy(() -> read(CborCodec.forScala(Options.class), bytes))
         .hasMessageContaining("\"amount\"");
-    Codec<Big> big = CborCodec.forScala(Big.class).exact();
+    Codec<Big> big = CborCodec.forScala(Big.class);
     assertThat(read(big, big.encode(read(big, write(new Whole(5))))).amount().toLong())
         .isEqualTo(5);
     assertThatThrownBy(() -> read(big, bytes)).hasMessageContaining("\"amount\"");
     assertThatThrownBy(() -> read(big, write(new Any("007")))).hasMessageContaining("\"amount\"");
-    Codec<Unique> unique = CborCodec.forScala(Unique.class).exact();
+    Codec<Unique> unique = CborCodec.forScala(Unique.class);
     assertThat(read(unique, write(new Any(List.of(1, 2)))).amount().size()).isEqualTo(2);
     assertThatThrownBy(() -> read(unique, write(new Any(List.of(1, 1)))))
         .hasMessageContaining("equal elements");

@@ -21,6 +21,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -34,18 +35,17 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.Replaying;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.cbor.CborComparison;
-import org.raftactors.codec.cbor.CborComparison.Rigor;
 import org.raftactors.codec.cbor.CborExactReader;
 import org.slf4j.LoggerFactory;
 
-/** What the default codec keeps, refuses and warns of when the same class writes and reads. */
+/** What the default codec keeps and refuses when the same class writes and reads. */
 @SuppressWarnings({"UnusedMethod", "UnusedVariable", "NullableOptional"}) // as users write them
 class ExactValuesTest {
 
@@ -98,11 +98,14 @@ class ExactValuesTest {
     return read(codecOf(value), ValueCheck.REFUSE.encodeCommand(codecOf(value), value));
   }
 
-  private static List<String> warningsOf(Object value) {
-    List<String> warnings = new ArrayList<>();
-    assertThat(CborComparison.findChange(value, stored(value), Rigor.STORED, warnings::add))
-        .isNull();
-    return warnings;
+  /**
+   * The bytes of a refused value stay readable, because an earlier release may have stored them.
+   */
+  private static <T> void assertRefused(T value, String... words) {
+    assertThatThrownBy(() -> stored(value))
+        .hasMessageContainingAll(words)
+        .hasMessageNotContaining("secret");
+    assertThat(read(codecOf(value), codecOf(value).encode(value))).isNotNull();
   }
 
   private static <T> void pass(T value) {
@@ -117,7 +120,6 @@ class ExactValuesTest {
     entity.tags.add("new");
     assertThat(stored(user)).isEqualTo(user);
     assertThat(stored(entity)).usingRecursiveComparison().isEqualTo(entity);
-    assertThat(warningsOf(user)).isEmpty();
   }
 
   @Test
@@ -135,8 +137,8 @@ class ExactValuesTest {
     byte[] bytes = Codec.of(User.class).encode(new User(NOON, 7, "alice"));
     Replaying.begin();
     try {
-      assertThat(read(Codec.of(User.class), bytes))
-          .isEqualTo(read(CborCodec.evolving(User.class), bytes));
+      assertThat(List.of(Codec.of(User.class), CborCodec.evolving(User.class)))
+          .allMatch(codec -> read(codec, bytes).equals(new User(null, 0, "alice")));
     } finally {
       Replaying.end();
     }
@@ -147,7 +149,7 @@ class ExactValuesTest {
   }
 
   @Test
-  void readOnlyFieldOfAnUnreadableType_onlyWarns() {
+  void readOnlyFieldOfAnUnreadableType_isRefused() {
     record Page(String title, @JsonProperty(access = READ_ONLY) Link self) {}
     final class Home implements Link {
       @Override
@@ -155,25 +157,45 @@ class ExactValuesTest {
         return "/";
       }
     }
-    assertThat(warningsOf(new Page("home", new Home())))
-        .singleElement()
-        .asString()
-        .contains("self");
+    assertRefused(new Page("home", new Home()), "\"self\"");
   }
 
   @Test
-  void ignoredField_warns_ifItHoldsAValue() {
+  void ignoredField_isRefused_ifItHoldsAValueThatNoListGivesUp() {
     @JsonIgnoreProperties("listed")
-    record Login(String name, @JsonIgnore @Nullable String hash, @Nullable List<String> listed) {}
-    assertThat(warningsOf(new Login("a", null, List.of()))).isEmpty();
-    assertThat(warningsOf(new Login("a", "secret", List.of("secret"))))
-        .hasSize(2)
-        .allSatisfy(
-            it -> assertThat(it).contains("$1Login", "not stored").doesNotContain("secret"));
+    record Login(String name, @JsonIgnore @Nullable String hash, List<String> listed) {}
+    @JsonIgnoreProperties(value = "created", allowGetters = true)
+    record Shown(String name, String created) {}
+    record Holder(@JsonIncludeProperties("name") Pair pair) {}
+
+    assertThat(stored(new Login("a", null, List.of("b"))).listed()).isNull();
+    assertRefused(new Login("a", "secret", List.of()), "\"hash\"", "@JsonIgnoreProperties");
+    assertRefused(new Shown("a", "secret"), "\"created\"");
+    assertRefused(new Holder(new Pair("a", "secret")), "\"other\"");
+  }
+
+  record Pair(String name, String other) {}
+
+  static final class Counting {
+    public String name = "a";
+    @JsonIgnore public final AtomicLong hits = new AtomicLong();
+    @JsonIgnore public int triesLeft = 3;
   }
 
   @Test
-  void skippedUnknownField_warnsOnce_unlessItIsDerivedOrOfAResult() {
+  void ignoredField_isRefused_ifItDiffersFromItsInitialValue() {
+    var counted = new Counting();
+    var exhausted = new Counting();
+    counted.hits.set(1);
+    exhausted.triesLeft = 0;
+
+    assertThat(stored(new Counting()).triesLeft).isEqualTo(3);
+    assertRefused(counted, "\"hits\"");
+    assertRefused(exhausted, "\"triesLeft\"");
+  }
+
+  @Test
+  void unknownField_isRefusedDespiteIgnoreUnknown_unlessItIsDerivedOrOfAResult() {
     record Newer(String name, List<String> mails) {}
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Older(String name) {
@@ -183,19 +205,25 @@ class ExactValuesTest {
       }
     }
     byte[] newer = Codec.of(Newer.class).encode(new Newer("a", List.of("secret")));
-    Runnable harmless =
-        () -> {
-          assertThat(stored(new Older("a")).name()).isEqualTo("a");
-          assertThat(read(Codecs.of(Long.class, Long.class, Older.class).result(), newer))
-              .isNotNull();
-        };
-    Runnable twice =
-        () ->
-            assertThat(read(Codec.of(Older.class), newer))
-                .isEqualTo(read(Codec.of(Older.class), newer));
 
-    assertThat(logOf(Older.class, harmless)).isEmpty();
-    assertThat(logOf(Older.class, twice)).singleElement().asString().contains("ignoreUnknown");
+    assertThat(stored(new Older("a")).name()).isEqualTo("a");
+    assertThat(read(Codecs.of(Long.class, Long.class, Older.class).result(), newer)).isNotNull();
+    for (Codec<Older> codec : List.of(Codec.of(Older.class), CborCodec.evolving(Older.class))) {
+      assertThatThrownBy(() -> read(codec, newer))
+          .hasMessageContainingAll("ignoreUnknown", "@JsonIgnoreProperties");
+    }
+  }
+
+  @Test
+  void unknownField_isRefused_ifItsHolderHasIgnoreUnknown() {
+    record Name(String name) {}
+    record Newer(List<Pair> all) {}
+    record Older(@JsonIgnoreProperties(ignoreUnknown = true) List<Name> all) {}
+    record Retired(@JsonIgnoreProperties("other") List<Name> all) {}
+    byte[] newer = Codec.of(Newer.class).encode(new Newer(List.of(new Pair("a", "b"))));
+
+    assertThatThrownBy(() -> read(Codec.of(Older.class), newer)).hasMessageContaining("$1Name");
+    assertThat(read(Codec.of(Retired.class), newer).all()).containsExactly(new Name("a"));
   }
 
   /** Returns the codecs' warnings about one class. */
@@ -235,7 +263,7 @@ class ExactValuesTest {
   }
 
   @Test
-  void storedField_warnsBeforeItIsErased_whenItHasBecomeIgnored() {
+  void storedField_isRefused_whenItHasBecomeIgnored() {
     record Stored(@Nullable String reference, long cents) {}
     record Ignored(@JsonIgnore String reference, long cents) {}
     @JsonIgnoreProperties("reference")
@@ -247,26 +275,24 @@ class ExactValuesTest {
     byte[] empty = Codec.of(Stored.class).encode(new Stored(null, 5));
     byte[] row = Codec.of(Stored.class).encode(new Stored("secret", 5));
 
-    for (Class<?> type :
-        List.of(Ignored.class, Listed.class, NotIncluded.class, HiddenBySetters.class)) {
-      assertThat(logOf(type, () -> read(Codec.of(type), empty))).isEmpty();
-      assertThat(logOf(type, () -> read(Codec.of(type), row)))
-          .as(type.getName())
-          .singleElement()
-          .asString()
-          .contains("@JsonIgnore", "erases", "another class for the web")
-          .doesNotContain("secret");
+    for (Class<?> type : List.of(Ignored.class, NotIncluded.class, HiddenBySetters.class)) {
+      assertThat(read(Codec.of(type), empty)).isNotNull();
+      assertThatThrownBy(() -> read(Codec.of(type), row))
+          .hasMessageContainingAll(type.getName(), "\"reference\"", "@JsonIgnoreProperties")
+          .hasMessageNotContaining("secret");
     }
-    assertThat(logOf(Retired.class, () -> read(Codec.of(Retired.class), row))).isEmpty();
+    assertThat(read(Codec.of(Listed.class), row).cents()).isEqualTo(5);
+    assertThat(read(Codec.of(Retired.class), row).cents()).isEqualTo(5);
   }
 
   @Test
-  void storedField_warns_whenItsClassIsOneOfASealedType() {
+  void storedField_isRefused_whenItsClassIsOneOfASealedType() {
     byte[] row =
         Codec.of(Map.class)
             .encode(new TreeMap<>(Map.of("@type", "Paid", "cents", 5, "reference", List.of("a"))));
 
-    assertThat(logOf(Payment.Hidden.class, () -> read(Codec.of(Payment.class), row))).hasSize(1);
+    assertThatThrownBy(() -> read(Codec.of(Payment.class), row))
+        .hasMessageContaining("\"reference\"");
   }
 
   static final class Card {
@@ -350,7 +376,7 @@ class ExactValuesTest {
     assertThat(read.getShown()).contains("computed");
   }
 
-  @JsonIgnoreProperties(ignoreUnknown = true)
+  @JsonIgnoreProperties("more")
   static final class OnlyRead {
     private final long euros;
 
@@ -396,29 +422,29 @@ class ExactValuesTest {
     record SignUp(String name, @JsonProperty(access = WRITE_ONLY) String password) {}
     var credentials = new Credentials();
     credentials.password = "secret";
-    assertThat(warningsOf(credentials)).singleElement().asString().contains("\"password\"");
+    assertRefused(credentials, "\"password\"");
     assertThatThrownBy(() -> stored(new SignUp("a", "secret")))
         .hasMessageContainingAll("\"password\"", "WRITE_ONLY");
   }
 
   @Test
-  void sortedMapInAPlainMap_keepsItsOrderAndWarns() {
+  void sortedMapInAPlainMap_isRefused_unlessItIsAResult() {
     record Book(Map<Long, String> bids) {}
     var book = new Book(new TreeMap<>(Map.of(50L, "bob", 10L, "carol")));
-    assertThat(stored(book).bids().keySet()).containsExactly(10L, 50L);
-    assertThat(warningsOf(book)).singleElement().asString().contains("\"bids\"", "SortedMap");
+    assertRefused(book, "\"bids\"", "SortedMap");
+    ValueCheck.REFUSE.verifyResult(codecOf(book), book, codecOf(book).encode(book));
   }
 
   @Test
-  void lostZone_isRefusedOnlyByTheDefaultCodec() {
+  void lostZone_isRefusedByEveryCodec() {
     record Meeting(Calendar at) {}
     record Stamp(@JsonFormat(shape = JsonFormat.Shape.NUMBER) Optional<ZonedDateTime> at) {}
     var berlin = ZonedDateTime.parse("2027-01-02T12:00+01:00[Europe/Berlin]");
     var meeting = new Meeting(GregorianCalendar.from(berlin));
     assertThatThrownBy(() -> stored(meeting)).hasMessageContainingAll("\"at\"", "time zone");
     assertThatThrownBy(() -> stored(new Stamp(Optional.of(berlin)))).hasMessageContaining("\"at\"");
-    assertThat(ValueCheck.REFUSE.encodeCommand(CborCodec.evolving(Meeting.class), meeting))
-        .isNotEmpty();
+    assertThatThrownBy(() -> ReadBack.encode(CborCodec.evolving(Meeting.class), meeting))
+        .hasMessageContaining("time zone");
   }
 
   static final class Guarded {
@@ -428,10 +454,10 @@ class ExactValuesTest {
   }
 
   @Test
-  void hiddenStateOfTheJdk_isRefused_unlessItsFieldIsPrivate() {
+  void hiddenStateOfTheJdk_isRefused_unlessItIsALock() {
     record Game(Random dice) {}
     assertThatThrownBy(() -> stored(new Game(new Random(1)))).hasMessageContaining("\"dice\"");
-    assertThat(warningsOf(new Guarded())).singleElement().asString().contains("\"helper\"");
+    assertRefused(new Guarded(), "\"helper\"", "transient");
   }
 
   @Test
@@ -482,6 +508,40 @@ class ExactValuesTest {
     assertThatThrownBy(() -> pass(new Page<>(List.of(new Asset("a")))))
         .hasMessageContainingAll("\"items\"", "$Asset");
     assertThatThrownBy(() -> pass(new Sorted(falling))).hasMessageContaining("order");
+  }
+
+  @Test
+  void value_isRefused_ifItCannotBeCompared() {
+    record Lazy(List<String> names) {}
+    var readOnce =
+        new AbstractList<String>() {
+          private int reads;
+
+          @Override
+          public String get(int index) {
+            if (reads++ > 0) {
+              throw new IllegalStateException("secret");
+            }
+            return "a";
+          }
+
+          @Override
+          public int size() {
+            return 1;
+          }
+        };
+
+    assertThatThrownBy(() -> stored(new Lazy(readOnce)))
+        .hasMessageContainingAll("comparing", "IllegalStateException")
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void halfOfASurrogatePair_isRefusedInARowOfPlainText() {
+    byte[] changed = PlainCodecs.TEXT.encode("\ud800");
+
+    assertThatThrownBy(() -> ValueCheck.REFUSE.verify(PlainCodecs.TEXT, "\ud800", changed))
+        .hasMessageContaining("surrogate pair");
   }
 
   private static <T> boolean isCheckedAgain(Class<T> type, T value) {

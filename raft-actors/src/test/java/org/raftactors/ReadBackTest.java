@@ -142,8 +142,9 @@ class ReadBackTest {
   }
 
   @Test
-  void newCodec_refusesAFieldWithoutAnAccessor() {
-    assertThat(throughBytes(Order.class, new Order("d", 7)).getDesk()).isEqualTo("d");
+  void codec_refusesAFieldWithoutAnAccessor() {
+    assertThatThrownBy(() -> throughBytes(Order.class, new Order("d", 7)))
+        .hasMessageContaining("\"count\"");
     assertThatThrownBy(() -> CborCodec.evolving(Order.class).encode(new Order("d", 7)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(Order.class.getName(), "\"count\"", "getCount()");
@@ -164,11 +165,18 @@ class ReadBackTest {
   }
 
   @Test
-  void command_isAccepted_whenItsCodecNormalizesIt() {
-    assertThat(throughBytes(Trimmed.class, new Trimmed("a "))).isEqualTo(new Trimmed("a"));
-    assertThat(throughBytes(Hidden.class, new Hidden("a", "b"))).isEqualTo(new Hidden("a", null));
-    Map<String, Object> fields = Map.of("count", 5L);
-    assertThat(throughBytes(Loose.class, new Loose(fields)).fields()).containsEntry("count", 5);
+  void command_isRefused_whenItsCodecChangesIt() {
+    assertThatThrownBy(() -> throughBytes(Trimmed.class, new Trimmed("a ")))
+        .hasMessageContaining("\"text\"");
+    assertThatThrownBy(() -> throughBytes(Hidden.class, new Hidden("a", "b")))
+        .hasMessageContaining("\"hidden\"");
+    assertThatThrownBy(() -> throughBytes(Loose.class, new Loose(Map.of("count", 5L))))
+        .hasMessageContaining("\"fields\"");
+    for (String text : List.of("first", "second")) {
+      assertThatThrownBy(() -> ReadBack.encode(new Odd(true), text))
+          .hasMessageContainingAll("another command", "equals()")
+          .hasMessageNotContaining(text);
+    }
   }
 
   @Test
@@ -182,9 +190,9 @@ class ReadBackTest {
   }
 
   @Test
-  void dateWithAnOffset_isAccepted_byTheCodecThatReadsInUtc() {
+  void dateWithAnOffset_isRefused_byTheCodecThatReadsInUtc() {
     OffsetDateTime berlin = OffsetDateTime.parse("2026-12-18T10:00:00+02:00");
-    assertThat(throughBytes(Meeting.class, new Meeting(berlin)).at().toInstant())
-        .isEqualTo(berlin.toInstant());
+    assertThatThrownBy(() -> throughBytes(Meeting.class, new Meeting(berlin)))
+        .hasMessageContainingAll("\"at\"", "time zone");
   }
 }

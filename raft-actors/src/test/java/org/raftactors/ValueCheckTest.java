@@ -25,6 +25,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -33,7 +34,6 @@ import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -224,7 +224,6 @@ class ValueCheckTest {
     Class<Object> type = classOf(value);
     for (Codec<Object> codec :
         List.of(CborCodec.of(type), CborCodec.evolving(type), Codec.of(type))) {
-      // Unlike the check, this method lets a failure of the comparison itself pass.
       assertThat(ReadBack.encodeExactly(codec, value))
           .isEqualTo(ValueCheck.REFUSE.encodeCommand(codec, value));
     }
@@ -237,7 +236,7 @@ class ValueCheckTest {
     WithoutEquals counted = new WithoutEquals();
     counted.hidden.set(3);
     assertRefused(new Depot(Map.of(new Asset(SECRET), 30L)), "\"held\"", "@JsonValue");
-    assertRefused(new Card(false, -5), "\"blocked\"", "getter", "changed-values");
+    assertRefused(new Card(false, -5), "\"blocked\"", "getter");
     assertRefused(new Bids(new TreeMap<>(Comparator.reverseOrder())), "\"byPrice\"", "order");
     assertRefused(new Jobs(new PriorityQueue<>(List.of(3L, 1L))), "\"waiting\"", "order");
     assertRefused(new Loose(Map.of(SECRET, 5L)), "\"attributes\"", "Long", "Integer");
@@ -249,7 +248,7 @@ class ValueCheckTest {
   }
 
   @Test
-  void unreadableValues_areRefused_whenChangesOnlyWarn() {
+  void unreadableValues_areRefused_withTheirRemedy() {
     record ByPair(Map<Card, String> names) {}
     record Unlisted(DefaultCodecsTest.Released.Listed next) {}
     Named named = new Named(Map.of(SECRET, new Asset(null)));
@@ -257,10 +256,6 @@ class ValueCheckTest {
     assertRefused(new ByPair(Map.of(new Card(true, 1), SECRET)), "Card", "keys of maps");
     assertRefused(
         new Unlisted(new DefaultCodecsTest.Released.Forgotten()), "\"next\"", "@JsonSubTypes");
-    Codec<Shape> codec = CborCodec.evolving(Shape.class).strict();
-    assertThatThrownBy(() -> ValueCheck.WARN.encodeCommand(codec, named))
-        .isInstanceOf(CodecException.class);
-    assertThat(ValueCheck.WARN.encodeCommand(codec, new Card(false, -5))).isNotEmpty();
   }
 
   @Test
@@ -274,16 +269,14 @@ class ValueCheckTest {
 
   @Test
   void fieldsThatAreIgnoredOnPurpose_causeNoRefusal() {
-    record Partly(@JsonIgnore String password, @JsonIgnoreProperties("plan") Bean bean) {}
+    @JsonIgnoreProperties("password")
+    record Partly(String password, @JsonIgnoreProperties("plan") Bean bean) {}
     WithoutEquals value = new WithoutEquals();
-    value.listed = value.passing = value.cache = 1;
+    value.listed = value.passing = 1;
     value.next = value;
     value.friends = Stream.generate(WithoutEquals::new).limit(20).toList();
     value.friends.forEach(friend -> friend.friends = value.friends);
-    CachedHash cached = new CachedHash();
-    assertThat(cached.hashCode()).isNotZero();
     assertAccepted(value);
-    assertAccepted(cached);
     assertAccepted(new Partly(SECRET, Bean.of("gold", 0)));
   }
 
@@ -300,6 +293,7 @@ class ValueCheckTest {
       }
     }
     var now = ZonedDateTime.parse("2026-10-25T02:30+01:00[Europe/Berlin]");
+    var utc = now.withZoneSameInstant(ZoneOffset.UTC);
     List<String> names = List.of("pear", "fig", "apple", "quince");
     Set<WithoutEquals> many = new HashSet<>();
     for (int i = 0; i < 2_000; i++) {
@@ -312,13 +306,13 @@ class ValueCheckTest {
             new byte[1], new long[2][2], Set.of(new byte[1], new byte[2]), ByteBuffer.allocate(3)));
     assertAccepted(
         new Dates(
-            Set.of(now.toOffsetDateTime(), now.plusDays(1).toOffsetDateTime()),
-            now,
+            Set.of(utc.toOffsetDateTime(), utc.plusDays(1).toOffsetDateTime()),
+            utc,
             now.getZone()));
     assertAccepted(
         new Bags(
             Set.copyOf(names),
-            new LinkedHashSet<>(names),
+            new HashSet<>(names),
             new TreeSet<>(names),
             new ArrayDeque<>(List.of(2L, 1L))));
     assertAccepted(
@@ -327,70 +321,14 @@ class ValueCheckTest {
     assertAccepted(new Sorting(new TreeMap<>(Map.of(1L, 1L, 2L, 2L))));
   }
 
-  static final class Basket {
-    public List<Long> prices = List.of(1L, 2L);
-    private final Map<Long, Boolean> lookupCache = new HashMap<>();
-    private long total;
-    private @Nullable String text;
-    private boolean closed;
-
-    public long total() {
-      total = total == 0 ? prices.stream().mapToLong(price -> price).sum() : total;
-      return total;
-    }
-
-    public boolean close() {
-      closed = true;
-      return closed;
-    }
-
-    @Override
-    public String toString() {
-      text = text == null ? prices.toString() : text;
-      return text;
-    }
-  }
-
   @Test
-  void privateField_mayBeLost_ifItIsACache() {
-    var basket = new Basket();
-    basket.lookupCache.put(basket.total(), basket.toString().isEmpty());
-    assertAccepted(basket);
+  void privateField_isRefused_ifItLooksLikeACache() {
+    CachedHash cached = new CachedHash();
+    assertAccepted(cached);
 
-    basket.close();
-    assertRefused(basket, "\"closed\"", "transient");
-    basket.total = 30;
-    assertRefused(basket, "\"total\"");
-  }
+    assertThat(cached.hashCode()).isNotZero();
 
-  static final class Invoice {
-    private static long issued;
-    public String id = "a";
-    private boolean paid;
-    private long nextLine;
-
-    public static long getNextNumber() {
-      return ++issued;
-    }
-
-    public Invoice paid() {
-      paid = true;
-      return this;
-    }
-
-    public long nextLine() {
-      return ++nextLine;
-    }
-  }
-
-  @Test
-  void privateField_isNoCache_ifAMethodOfItsNameChangesIt() {
-    assertRefused(new Invoice().paid(), "\"paid\"");
-
-    var counted = new Invoice();
-    counted.nextLine();
-    assertRefused(counted, "\"nextLine\"");
-    assertThat(Invoice.issued).as("calls of a static method").isZero();
+    assertRefused(cached, "\"hash\"", "transient");
   }
 
   @Test
@@ -401,7 +339,7 @@ class ValueCheckTest {
   }
 
   @Test
-  void accessor_mayNormalizeItsField_withoutMaskingIt() {
+  void accessor_isRefused_ifItChangesTheFormOfItsField() {
     record Payment(String mail, BigDecimal amount, List<Long> items) {
       @Override
       public String mail() {
@@ -418,14 +356,11 @@ class ValueCheckTest {
         return items.stream().sorted().toList();
       }
     }
-    record Day(Set<Payment> payments) {}
-    Set<Payment> payments = new HashSet<>();
-    for (int i = 0; i < 20; i++) {
-      payments.add(new Payment(" Ann" + i, new BigDecimal("1.50"), List.of(2L, 1L)));
-    }
-
-    assertAccepted(new Day(payments));
+    assertAccepted(new Payment("ann", BigDecimal.ONE, List.of(1L, 2L)));
+    assertRefused(new Payment(" Ann", BigDecimal.ONE, List.of()), "\"mail\"");
     assertRefused(new Payment(SECRET, BigDecimal.ONE, List.of()), "\"mail\"");
+    assertRefused(new Payment("ann", new BigDecimal("1.50"), List.of()), "\"amount\"");
+    assertRefused(new Payment("ann", BigDecimal.ONE, List.of(2L, 1L)), "\"items\"");
   }
 
   @Test
@@ -437,8 +372,8 @@ class ValueCheckTest {
     assertAccepted(new Sorted(rising));
     rising.addAll(List.of(17L, 2L));
     assertAccepted(new Sorted(rising));
-    assertAccepted(new Prices(new TreeMap<>(Map.of(17L, 1L, 2L, 1L))));
 
+    assertRefused(new Prices(new TreeMap<>(Map.of(17L, 1L, 2L, 1L))), "\"prices\"", "SortedMap");
     assertRefused(new Sorted(new TreeSet<>((a, b) -> Long.compare(b, a))), "order");
     assertRefused(new Sorted(new TreeSet<>(Comparator.comparing(Object::toString))), "order");
     assertRefused(new Prices(new TreeMap<>(Comparator.reverseOrder())), "\"prices\"", "order");

@@ -16,9 +16,7 @@ public final class DefaultCodecs extends ClassValue<Codec<?>> {
     @Override
     public byte[] encode(String value) {
       byte[] bytes = PlainCodecs.TEXT.encode(value);
-      if (!value.equals(decode(bytes, 0, bytes.length))) {
-        throw new CodecException("a String has half of a surrogate pair: cut it at a code point");
-      }
+      checkText(value, bytes);
       return bytes;
     }
 
@@ -34,6 +32,12 @@ public final class DefaultCodecs extends ClassValue<Codec<?>> {
   }
 
   private DefaultCodecs() {}
+
+  static void checkText(String value, byte[] bytes) {
+    if (!value.equals(PlainCodecs.TEXT.decode(bytes, 0, bytes.length))) {
+      throw new CodecException("a String has half of a surrogate pair: cut it at a code point");
+    }
+  }
 
   @Override
   protected Codec<?> computeValue(Class<?> type) {

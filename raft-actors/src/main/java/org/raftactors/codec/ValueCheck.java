@@ -1,14 +1,12 @@
 package org.raftactors.codec;
 
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.CborCodec;
 import org.raftactors.Codec;
+import org.raftactors.PlainCodecs;
 import org.raftactors.ReadBack;
 import org.raftactors.codec.bounded.CborDepth;
 import org.raftactors.codec.bounded.CodecCalls;
@@ -19,19 +17,14 @@ import org.raftactors.codec.cbor.CborComparison.Rigor;
 import org.raftactors.codec.cbor.CborExactReader;
 import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Checks new values and keys by the settings in {@code raft-actors.codecs}. A command, row, message
- * or result must come back from a {@link CborCodec} as it was written. Bytes that cannot be read
- * are refused with any settings. Other codecs pass, because they may be lossy or write-only on
- * purpose.
+ * Checks new values and keys. A command, row, message or result must come back from a {@link
+ * CborCodec} or from {@link PlainCodecs#TEXT} as it was written, and keep the limits in {@code
+ * raft-actors.codecs}. Of the application's own codecs, only commands are checked.
  *
  * <p>Only clients and recording leaders use it, before a commit. So processes may have different
- * settings, and what is committed stays readable with any settings.
+ * settings, and what is committed stays readable whatever this class refuses.
  */
 @InternalApi
 public final class ValueCheck {
@@ -39,25 +32,13 @@ public final class ValueCheck {
   /** Leaves room for the library's own commands. */
   private static final int LEAST_DEPTH = 10;
 
-  /** Refuses changed values, and has the default limits. */
-  public static final ValueCheck REFUSE =
-      new ValueCheck(true, CborDepth.MOST, PayloadLimit.MAX_BYTES);
+  /** Has the default limits, which are the highest. */
+  public static final ValueCheck REFUSE = new ValueCheck(CborDepth.MOST, PayloadLimit.MAX_BYTES);
 
-  /** Warns of changed values, and has the default limits. */
-  public static final ValueCheck WARN = REFUSE.withRefusals(false);
-
-  private static final Logger LOG = LoggerFactory.getLogger(ReadBack.class);
-  private static final ThrottledLog REPEATED = new ThrottledLog(LOG);
-
-  /** The texts name only classes and fields, so the program's size bounds their number. */
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
-  private final boolean refusesChanges;
   private final int maxDepth;
   private final int maxKeyBytes;
 
-  private ValueCheck(boolean refusesChanges, int maxDepth, int maxKeyBytes) {
-    this.refusesChanges = refusesChanges;
+  private ValueCheck(int maxDepth, int maxKeyBytes) {
     this.maxDepth = maxDepth;
     this.maxKeyBytes = maxKeyBytes;
   }
@@ -69,21 +50,9 @@ public final class ValueCheck {
 
   public static ValueCheck of(Config root) {
     SettingsReader in = SettingsReader.ofExtension(root, "raft-actors.codecs");
-    String mode = in.text("changed-values", List.of("refuse", "warn")::contains, "refuse or warn");
     return new ValueCheck(
-        mode.equals("refuse"),
         in.number("max-depth", LEAST_DEPTH, CborDepth.MOST),
         in.size("max-key-bytes", 1, PayloadLimit.MAX_BYTES));
-  }
-
-  /** Returns a check with the same limits, which refuses changed values or only warns of them. */
-  public ValueCheck withRefusals(boolean refuses) {
-    return new ValueCheck(refuses, maxDepth, maxKeyBytes);
-  }
-
-  /** Returns the check for requests that pass on what was accepted earlier. */
-  public ValueCheck withDefaultLimits() {
-    return refusesChanges ? REFUSE : WARN;
   }
 
   /** Returns null for a key within the limit, or else a text that begins with "has". */
@@ -115,8 +84,8 @@ public final class ValueCheck {
       throw new IllegalArgumentException("null is no command");
     }
     byte[] bytes = encode(codec, command, maxBytes);
-    if (refusesChanges && covers(codec)) {
-      verify(codec, command, bytes);
+    if (covers(codec)) {
+      verify(codec, command, bytes, Rigor.STORED);
     } else {
       ReadBack.check(codec, command, bytes);
     }
@@ -130,29 +99,30 @@ public final class ValueCheck {
 
   /** Throws a {@link CodecException} if the bytes of a value must not be stored. */
   public <T> void verify(Codec<T> codec, T value, byte[] bytes) {
-    if (covers(codec)) {
-      verify(codec, value, bytes, CborExactReader.of(codec), Rigor.ofStored(codec));
-    }
+    verifyResult(codec, value, bytes);
+  }
+
+  /** The same for a result, whose collections must keep their order, but need not go on sorting. */
+  public <T> void verifyResult(Codec<T> codec, T value, byte[] bytes) {
+    verify(codec, value, bytes, Rigor.PASSING);
   }
 
   /** Throws a {@link CodecException} if the bytes of a query or an answer must not be sent. */
   public <T> void verifyPassing(Codec<T> codec, T value, byte[] bytes) {
     CborExactReader exact = CborExactReader.of(codec);
-    if (exact != null) {
-      verify(codec, value, bytes, exact, Rigor.PASSING);
+    if (exact != null && exact.isExact()) {
+      verify(codec, value, bytes, Rigor.PASSING);
     }
   }
 
-  private <T> void verify(
-      Codec<T> codec, T value, byte[] bytes, @Nullable CborExactReader exact, Rigor rigor) {
-    if (exact == null || !exact.needsNoCheck(value)) {
+  private static <T> void verify(Codec<T> codec, T value, byte[] bytes, Rigor rigor) {
+    CborExactReader exact = CborExactReader.of(codec);
+    if (exact != null && !exact.needsNoCheck(value)) {
       LargeStack.FOR_NEW_VALUES.run(
-          CborDepth.isDeep(bytes),
-          () -> {
-            if (compare(value, decode(codec, value, bytes), rigor) && exact != null) {
-              exact.cameBack(value);
-            }
-          });
+          CborDepth.isDeep(bytes), () -> compare(value, decode(codec, value, bytes), rigor));
+      exact.cameBack(value);
+    } else if (PlainCodecs.TEXT.equals(KeyedCodec.withoutKeys(codec))) {
+      DefaultCodecs.checkText((String) value, bytes);
     }
   }
 
@@ -169,31 +139,21 @@ public final class ValueCheck {
     }
   }
 
-  /** Returns true if the value has come back unchanged. */
-  private boolean compare(Object value, Object read, Rigor rigor) {
-    String type = value.getClass().getName();
+  private static void compare(Object value, Object read, Rigor rigor) {
+    String refused = value.getClass().getName() + " is refused, because ";
     String change;
     try {
-      change = CborComparison.findChange(value, read, rigor, doubt -> warn(type, doubt));
+      change = CborComparison.findChange(value, read, rigor);
     } catch (RuntimeException e) {
-      REPEATED
-          .about(type)
-          .warn("A {} is stored unchecked, because comparing it failed", type, LogText.redact(e));
-      return false;
+      String advice =
+          refused
+              + "comparing it with its stored copy has thrown "
+              + e.getClass().getName()
+              + ". Its getters, equals and hashCode must work for every value";
+      throw new CodecException(advice, advice, e);
     }
-    if (change != null && refusesChanges) {
-      throw new CodecException(
-          "%s is refused, because %s. To store it anyway, set raft-actors.codecs.changed-values = warn"
-              .formatted(type, change));
-    } else if (change != null) {
-      warn(type, change);
-    }
-    return change == null;
-  }
-
-  private static void warn(String type, String change) {
-    if (WARNED.add(type + change)) {
-      LOG.warn("A {} is accepted, although {}", type, change);
+    if (change != null) {
+      throw new CodecException(refused + change);
     }
   }
 }

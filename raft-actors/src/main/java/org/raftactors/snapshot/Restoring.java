@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
+import org.raftactors.codec.Replaying;
 import org.raftactors.internal.commands.apply.HostedState;
 import org.raftactors.monitoring.ApplicationFailures;
 
@@ -84,6 +85,7 @@ public final class Restoring {
   static void feed(String name, SnapshotInput input, StateMachine<?, ?, ?> machine)
       throws IOException {
     Throwable thrown = null;
+    Replaying.beginRestoring();
     try {
       if (input.holdsRows() && !machine.isRebuildable()) {
         throw new SnapshotOfDiskMachineException();
@@ -92,6 +94,8 @@ public final class Restoring {
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       thrown = e;
+    } finally {
+      Replaying.endRestoring();
     }
     throwFailure(input.failure()); // whatever the state machine made of it
     if (ApplicationFailures.storageFailureIn(thrown) == null) {

@@ -3,17 +3,22 @@ package org.raftactors.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
+import org.raftactors.CborCodec;
+import org.raftactors.Codec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -123,6 +128,32 @@ class RestoringTest {
   private void write(byte[] state, WriteDigest writes) throws IOException {
     snapshots.write(
         Fixtures.header(40), new DigestedView(writes, SnapshotView.of(state)), () -> false);
+  }
+
+  @Test
+  void snapshot_isRestored_ifItsCodecSkipsOrConvertsAField() throws IOException {
+    record Stored(double price, String retired) {}
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Skipping(double price) {}
+    record Rounding(long price, String retired) {}
+    write(Codec.of(Stored.class).encode(new Stored(1.5, "a")), WriteDigest.NONE);
+    List<Object> read = new ArrayList<>();
+    Bytes machine =
+        new Bytes() {
+          @Override
+          public void restore(SnapshotReader in) throws IOException {
+            super.restore(in);
+            read.add(Codec.of(Skipping.class).decode(state, 0, state.length));
+            read.add(CborCodec.evolving(Rounding.class).decode(state, 0, state.length));
+          }
+        };
+
+    Restoring.restore(snapshots, info -> true, () -> machine, bytes -> {}, () -> false);
+
+    assertThat(read).containsExactly(new Skipping(1.5), new Rounding(1, "a"));
+    assertThatThrownBy(
+            () -> Codec.of(Skipping.class).decode(machine.state, 0, machine.state.length))
+        .hasMessageContaining("ignoreUnknown");
   }
 
   @Test

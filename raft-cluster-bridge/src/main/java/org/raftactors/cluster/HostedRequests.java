@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
@@ -63,7 +62,7 @@ final class HostedRequests<C, R> {
   private final HybridClock clock;
 
   private final Codecs<C, ?, R> codecs;
-  private final Supplier<ValueCheck> check;
+  private final ValueCheck check;
 
   private final Function<? super C, String> typeOf;
   private final HostedScope scope;
@@ -75,8 +74,7 @@ final class HostedRequests<C, R> {
   /** Keeps typed commands outside a session in order. They were promised no session. */
   private final HostedSender inOrder;
 
-  HostedRequests(
-      ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs, Supplier<ValueCheck> check) {
+  HostedRequests(ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs, ValueCheck check) {
     this.engine = engine;
     this.tracing = Tracing.get(engine.system());
     this.host = host;
@@ -409,7 +407,7 @@ final class HostedRequests<C, R> {
     List<Command> all = new ArrayList<>(commands.size());
     int bytes = 0;
     try {
-      scope.keys().forEach(each -> RequestLimits.checkKey(check.get(), each));
+      scope.keys().forEach(each -> RequestLimits.checkKey(check, each));
       for (C command : commands) {
         Command next = encoded(key, command, bytes);
         bytes += next.length();
@@ -443,12 +441,11 @@ final class HostedRequests<C, R> {
 
   private Command encode(String key, C command, int bytesBefore) {
     RequestKeys.checkCommand(codecs, command, Objects.requireNonNull(key, "key"), scope.keys());
-    ValueCheck values = check.get();
-    RequestLimits.checkKey(values, key);
+    RequestLimits.checkKey(check, key);
     String type = typeOf.apply(command);
     byte[] bytes =
         RequestLimits.encodeCommand(
-            values, codecs.command(), command, bytesBefore, engine.maxRequestBytes());
+            check, codecs.command(), command, bytesBefore, engine.maxRequestBytes());
     host.check(command, bytes);
     return Command.of(type, bytes);
   }

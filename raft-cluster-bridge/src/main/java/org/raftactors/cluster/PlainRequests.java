@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
@@ -47,7 +46,7 @@ final class PlainRequests<C, Q, R> {
   private final ClientEngine engine;
   private final Tracing tracing;
   private final Codecs<C, Q, R> codecs;
-  private final Supplier<ValueCheck> check;
+  private final ValueCheck check;
   private final ValueCheck checkOfQueries;
   private final ResultDecoding<R> results;
   private final Function<ProposalResult<byte[]>, ProposalResult<R>> outcomes;
@@ -56,14 +55,13 @@ final class PlainRequests<C, Q, R> {
   /** The partition that gets all requests; null if their keys select the partition. */
   private final @Nullable MappedPartition named;
 
-  PlainRequests(
-      ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, Supplier<ValueCheck> check) {
+  PlainRequests(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, ValueCheck check) {
     this(
         host,
         engine,
         codecs,
         check,
-        ValueCheck.of(engine.system()),
+        check,
         null,
         new AtomicBoolean(Determinism.of(engine.system()) == Determinism.STRICT));
   }
@@ -72,7 +70,7 @@ final class PlainRequests<C, Q, R> {
       ClientHost host,
       ClientEngine engine,
       Codecs<C, Q, R> codecs,
-      Supplier<ValueCheck> check,
+      ValueCheck check,
       ValueCheck checkOfQueries,
       @Nullable MappedPartition named,
       AtomicBoolean warnsOfRetries) {
@@ -109,9 +107,9 @@ final class PlainRequests<C, Q, R> {
   }
 
   PlainRequests<C, Q, R> internal() {
-    Supplier<ValueCheck> passingOn = () -> check.get().withDefaultLimits();
+    // These requests pass on what was accepted earlier, perhaps with higher limits.
     return new PlainRequests<>(
-        host, engine.internal(), codecs, passingOn, checkOfQueries, named, warnsOfRetries);
+        host, engine.internal(), codecs, ValueCheck.REFUSE, checkOfQueries, named, warnsOfRetries);
   }
 
   RequestKeys<C, Q> keys() {
@@ -146,10 +144,9 @@ final class PlainRequests<C, Q, R> {
   }
 
   private byte[] encoded(String key, C command) {
-    ValueCheck values = check.get();
-    RequestLimits.checkKey(values, key);
+    RequestLimits.checkKey(check, key);
     byte[] bytes =
-        RequestLimits.encodeCommand(values, codecs.command(), command, 0, engine.maxRequestBytes());
+        RequestLimits.encodeCommand(check, codecs.command(), command, 0, engine.maxRequestBytes());
     host.check(command, bytes);
     return bytes;
   }
@@ -230,7 +227,7 @@ final class PlainRequests<C, Q, R> {
   /** A service that passes on its callers' bytes must not let them read the messages of keys. */
   private byte[] encodeQuery(Q query) {
     byte[] bytes =
-        RequestLimits.encodeQuery(check.get(), codecs.query(), query, engine.maxRequestBytes());
+        RequestLimits.encodeQuery(check, codecs.query(), query, engine.maxRequestBytes());
     if (Packet.isQuery(bytes, 0, bytes.length)) {
       throw new IllegalArgumentException(
           "the query begins with 16 bytes that the library reserves");

@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,7 +25,6 @@ import org.raftactors.cluster.internal.client.LevelRequest;
 import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.internal.commands.recording.Recorder;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,
@@ -116,19 +113,11 @@ public final class RaftClient<C, Q, R> {
   private final boolean typed;
 
   RaftClient(ClientHost host, ClientEngine engine, RaftApplication<C, Q, R> application) {
-    this(
-        host,
-        engine,
-        application.codecs(),
-        () -> application.factory() instanceof Recorder.Factory known && known.records());
+    this(host, engine, application.codecs());
   }
 
-  /** Unless the application may record, a command that would arrive changed only gets a warning. */
-  RaftClient(
-      ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, BooleanSupplier mayRecord) {
-    ValueCheck configured = ValueCheck.of(engine.system());
-    ValueCheck warning = configured.withRefusals(false);
-    Supplier<ValueCheck> check = () -> mayRecord.getAsBoolean() ? configured : warning;
+  RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+    ValueCheck check = ValueCheck.of(engine.system());
     this.host = host;
     this.system = engine.system();
     this.plain = new PlainRequests<>(host, engine, codecs, check);

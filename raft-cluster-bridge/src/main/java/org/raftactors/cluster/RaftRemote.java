@@ -28,7 +28,6 @@ import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.pekko.Internals;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -144,11 +143,7 @@ public final class RaftRemote implements Extension {
   }
 
   private <C, Q, R> RaftClient<C, Q, R> clientAt(ClientHost own, Codecs<C, Q, R> codecs) {
-    return new RaftClient<>(
-        own,
-        cluster.newEngine(own.routes()),
-        codecs,
-        () -> !host.routes().isStarted() || host.map().allows(Feature.RECORDING));
+    return new RaftClient<>(own, cluster.newEngine(own.routes()), codecs);
   }
 
   private void onReplaced(String reason) {

@@ -27,7 +27,6 @@ import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.Rejection;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
@@ -214,24 +213,13 @@ class CodecMistakesTest {
   }
 
   @Test
-  void factory_storesWhatItAlwaysHas() {
+  void factory_storesAnyRow_whileItsClientRefusesAChangedCommand() {
     NodeId node = cluster.nodes().get(0);
     var replaying = cluster.client(node, replaying(cluster.system(node)));
-    assertThat(cluster.await(replaying.propose(new Order("k", "put null", "", 5L))))
+    assertThat(cluster.await(replaying.propose(new Order("k", "put null"))))
         .isInstanceOf(ProposalResult.Committed.class);
-  }
-
-  @Test
-  void setting_allowsChangedValues_unlessTheyAreUnreadable() {
-    try (TestCluster lenient = startNode("raft-actors.codecs.changed-values = warn")) {
-      var own = clientOf(lenient);
-      for (String way : List.of("put", "send", "schedule", "return")) {
-        assertThat(lenient.await(own.propose(new Order("k", way, "", 5L))))
-            .isInstanceOf(ProposalResult.Committed.class);
-        assertThat(lenient.await(own.propose(new Order("k", way + " null"))))
-            .isInstanceOf(Rejection.class);
-      }
-    }
+    assertThatThrownBy(() -> replaying.propose(new Order("k", "none", "", 5L)))
+        .hasMessageContaining("\"extra\"");
   }
 
   @Test

@@ -89,6 +89,7 @@ public enum LargeStack {
   private static final class Worker<T extends @Nullable Object> extends Thread {
     private final Supplier<T> work;
     private final boolean isReplaying = Replaying.isUnderWay();
+    private final boolean isRestoring = Replaying.isRestoring();
     private @Nullable T result;
     private @Nullable Throwable failure;
 
@@ -102,6 +103,9 @@ public enum LargeStack {
     public void run() {
       if (isReplaying) {
         Replaying.begin(); // It ends with this thread.
+      }
+      if (isRestoring) {
+        Replaying.beginRestoring();
       }
       try {
         result = work.get();

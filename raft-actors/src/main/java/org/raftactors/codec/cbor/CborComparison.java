@@ -28,11 +28,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Codec;
 import org.raftactors.codec.cbor.CborFields.Field;
 import scala.Product;
 import scala.collection.SortedOps;
@@ -47,16 +44,12 @@ public final class CborComparison {
 
   /** What a comparison counts as a change. */
   public enum Rigor {
-    /** For codecs that convert values, which get no refusal that release 0.6.0 did not have. */
-    LENIENT,
-    /** Also notices zones, the state of the JDK's classes, and fields that annotations hide. */
+    /** For commands, rows and messages, whose collections must go on sorting. */
     STORED,
-    /** For queries and answers. Nothing is added to their collections, which need not sort. */
-    PASSING;
-
-    public static Rigor ofStored(Codec<?> codec) {
-      return CborExactReader.of(codec) == null ? LENIENT : STORED;
-    }
+    /**
+     * For queries, answers and results. Nothing is added to their collections, which need not sort.
+     */
+    PASSING
   }
 
   private static final String OTHER_VALUE =
@@ -77,12 +70,13 @@ public final class CborComparison {
 
   private static final String IGNORED =
       "holds a value that is not stored, because an annotation of Jackson leaves it out. If the"
-          + " value is needed, remove the annotation, and use another class for the web";
+          + " value is needed, remove the annotation, and use another class for the web. If it may"
+          + " be lost, make it transient or name it in @JsonIgnoreProperties";
   private static final String LOST_OPTION =
       "is empty, and would come back as null. Give it the initial value Optional.empty()";
   private static final String OTHER_ZONE =
-      "would come back in another time zone. Use a ZonedDateTime without @JsonFormat, or an"
-          + " Instant";
+      "would come back in another time zone. Use an Instant, or Codec.of and a ZonedDateTime"
+          + " without @JsonFormat";
   private static final String OTHER_STATE =
       "holds a %s, whose state is not stored. Store its data in a record, or make the field"
           + " transient if it may be lost";
@@ -124,7 +118,6 @@ public final class CborComparison {
   }
 
   private final Rigor rigor;
-  private final Consumer<String> doubts;
 
   /**
    * The pairs that are the same or still being compared, so that a cyclic graph is walked once.
@@ -132,19 +125,13 @@ public final class CborComparison {
    */
   private final Set<Pair> visited = new HashSet<>();
 
-  private CborComparison(Rigor rigor, Consumer<String> doubts) {
+  private CborComparison(Rigor rigor) {
     this.rigor = rigor;
-    this.doubts = doubts;
   }
 
-  /**
-   * Describes the first change and its remedy without any value, or returns null if there is none.
-   *
-   * @param doubts gets the changes that correct programs may have
-   */
-  public static @Nullable String findChange(
-      Object written, Object read, Rigor rigor, Consumer<String> doubts) {
-    Change change = new CborComparison(rigor, doubts).compare(written, read, null);
+  /** Describes the first change and its remedy without any value, or returns null for none. */
+  public static @Nullable String findChange(Object written, Object read, Rigor rigor) {
+    Change change = new CborComparison(rigor).compare(written, read, null);
     return change == null ? null : change.text();
   }
 
@@ -156,12 +143,11 @@ public final class CborComparison {
     }
     Object written = content(one);
     Object read = content(copy);
-    if (written == null && copy == null && one instanceof Optional && rigor != Rigor.LENIENT) {
-      doubts.accept(new Change(at, LOST_OPTION).text());
-      return null;
+    if (written == null && copy == null && one instanceof Optional) {
+      return new Change(at, LOST_OPTION);
     } else if (written == null || read == null) {
       return unless(written == null && (read == null || EMPTY.contains(read)), at);
-    } else if (one != written && rigor != Rigor.LENIENT && losesZone(one, copy)) {
+    } else if (one != written && losesZone(one, copy)) {
       return new Change(at, OTHER_ZONE);
     } else if (one != written && copy == read && !(one instanceof CharSequence)) {
       return otherClass(Objects.requireNonNull(one), read, at); // A wrapper was lost.
@@ -190,7 +176,7 @@ public final class CborComparison {
     } else if (fields.isOpaque()
         && (written instanceof Number || written instanceof AtomicBoolean)) {
       return unless(written.toString().equals(read.toString()), at);
-    } else if (fields.isOpaque() && rigor != Rigor.LENIENT) {
+    } else if (fields.isOpaque()) {
       return compareHiddenState(written, read, at);
     }
     return compareFields(written, read, at);
@@ -210,18 +196,13 @@ public final class CborComparison {
   }
 
   /** An object of the JDK without equals, such as a Random, shows its state at most as its text. */
-  private @Nullable Change compareHiddenState(Object written, Object read, @Nullable Field at) {
+  private static @Nullable Change compareHiddenState(
+      Object written, Object read, @Nullable Field at) {
     String type = written.getClass().getName();
     boolean isLock = written.getClass() == Object.class || type.contains(".concurrent.locks.");
-    if (isLock || written.toString().equals(read.toString())) {
-      return null;
-    }
-    Change change = new Change(at, OTHER_STATE.formatted(type));
-    if (at == null || at.isVisible()) {
-      return change;
-    }
-    doubts.accept(change.text()); // A private helper, such as a formatter, is made anew.
-    return null;
+    return isLock || written.toString().equals(read.toString())
+        ? null
+        : new Change(at, OTHER_STATE.formatted(type));
   }
 
   private static Change otherClass(Object written, Object read, @Nullable Field at) {
@@ -297,80 +278,38 @@ public final class CborComparison {
     Change first = null;
     CborFields fields = CborFields.BY_CLASS.get(written.getClass());
     for (Field field : fields.all()) {
-      Change change = compare(field.of(written), field.of(read), field);
-      if (change == null) {
-        continue;
-      } else if (at != null && CborFields.omits(at.member(), field.member())) {
-        warnIfLost(field, written, read);
-        continue;
-      }
-      boolean shows =
-          field.isVisible()
-              || change.what().equals(OTHER_ORDER)
-              || compare(field.byGetter(written), field.byGetter(read), field) != null;
-      Change found = shows ? change : new Change(field, NOT_STORED);
-      if (shows ? !isNormalized(field, written, read) : !isCache(field, written, read)) {
-        first = found;
-        break;
-      }
-      doubts.accept(found.text());
+      first = first == null ? compareField(field, written, read, at) : first;
+    }
+    for (Field field : fields.ignored()) {
+      first = first == null ? compareIgnored(field, written, read) : first;
     }
     if (first != null) {
       visited.remove(new Pair(written, read));
-    } else if (rigor != Rigor.LENIENT && fields.hasHidden()) {
-      compareHidden(fields, written, read);
     }
     return first;
   }
 
-  /** These fields only get a warning, because programs that lose them have always worked. */
-  private void compareHidden(CborFields fields, Object written, Object read) {
-    for (Field field : fields.ignored()) {
-      warnIfLost(field, written, read);
+  private @Nullable Change compareField(
+      Field field, Object written, Object read, @Nullable Field at) {
+    Change change = compare(field.of(written), field.of(read), field);
+    if (change == null || (at != null && CborFields.drops(at.member(), field.member()))) {
+      return null;
+    } else if (at != null && CborFields.omits(at.member(), field.member())) {
+      return compareIgnored(field, written, read);
     }
-    for (Field field : fields.readOnly()) {
-      Change change = compare(field.of(written), field.of(read), field);
-      if (change != null) {
-        doubts.accept(change.text());
-      }
-    }
+    boolean shows =
+        field.isVisible()
+            || change.what().equals(OTHER_ORDER)
+            || compare(field.byGetter(written), field.byGetter(read), field) != null;
+    return shows ? change : new Change(field, NOT_STORED);
   }
 
-  /** It does not look into the field, which may hold any object of the application. */
-  private void warnIfLost(Field field, Object written, Object read) {
+  private @Nullable Change compareIgnored(Field field, Object written, Object read) {
     Object value = field.member().getValue(written);
     Object copy = field.member().getValue(read);
-    if (rigor != Rigor.LENIENT
-        && CborFields.holdsValue(value)
-        && !Objects.deepEquals(value, copy)
-        && (copy == null
-            || copy.getClass().isArray()
-            || CborFields.BY_CLASS.get(copy.getClass()).hasEquals())) {
-      doubts.accept(new Change(field, IGNORED).text());
-    }
-  }
-
-  /** Equal answers of the getter are not enough, because it may also hide or mask data. */
-  private boolean isNormalized(Field field, Object written, Object read) {
-    return field.getter() != null
-        && CborEquivalents.differOnlyInForm(field.of(written), field.of(read))
-        && compare(field.byGetter(written), field.byGetter(read), field) == null;
-  }
-
-  private boolean isCache(Field field, Object written, Object read) {
-    String name = field.member().getName();
-    return written.equals(read)
-        || name.matches("_?cached?([A-Z].*)?|.*Cache")
-        || isComputedAgain(field, written, read);
-  }
-
-  /** It tries twice, because a counter can reach the lost value once, but does not stay there. */
-  private boolean isComputedAgain(Field field, Object written, Object read) {
-    return IntStream.range(0, 2)
-        .allMatch(
-            attempt ->
-                CborEquivalents.fillCache(read, field.member().getName())
-                    && compare(field.of(written), field.of(read), field) == null);
+    boolean matters =
+        CborFields.holdsValue(value) || (value != null && CborFields.holdsValue(copy));
+    return matters && compare(value, copy, field) != null ? new Change(field, IGNORED) : null;
   }
 
   private @Nullable Change compareContainers(
@@ -386,7 +325,7 @@ public final class CborComparison {
             && !order.equals(Comparator.naturalOrder())
             && (orderRead == null || orderRead.equals(Comparator.naturalOrder()))
             && !(read instanceof List)
-            && !CborEquivalents.sortsNaturally(order);
+            && !CborComparators.sortsNaturally(order);
     boolean onlyStopsSorting =
         rigor == Rigor.PASSING && !(written instanceof PriorityQueue) && orderRead == null;
     // This holds even without elements, since later elements would be sorted in the wrong order.
@@ -401,20 +340,19 @@ public final class CborComparison {
       return new Change(at, OTHER_CLASS.formatted("Set", "List"));
     }
     Change change = compareInOrder(elements, copies, at);
-    boolean isDoubtful =
+    boolean losesOrder =
         orderRead == null
-            && rigor != Rigor.PASSING
-            && (written instanceof SortedSet
-                || (written instanceof SortedMap && rigor == Rigor.STORED));
+            && rigor == Rigor.STORED
+            && (written instanceof SortedSet || written instanceof SortedMap);
     if (change != null && (elements instanceof Set || written instanceof PriorityQueue)) {
       change = compareInAnyOrder(elements, copies, at);
       if (change == null && order != null && elements instanceof Set) {
         return new Change(at, OTHER_ORDER);
       }
-      isDoubtful = written instanceof LinkedHashSet;
+      losesOrder = written instanceof LinkedHashSet;
     }
-    if (change == null && isDoubtful) {
-      doubts.accept(new Change(at, OTHER_ORDER).text());
+    if (change == null && losesOrder) {
+      return new Change(at, OTHER_ORDER);
     }
     boolean mayAddFields =
         written instanceof ArrayList

@@ -24,8 +24,6 @@ import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
@@ -38,11 +36,9 @@ final class CborConversions extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1L;
 
   private final transient ObjectMapper writing;
-  private final transient CborSkipGuard.Shared skips;
 
-  CborConversions(ObjectMapper writing, Consumer<String> warnings) {
+  CborConversions(ObjectMapper writing) {
     this.writing = writing;
-    this.skips = new CborSkipGuard.Shared(writing, warnings, new ConcurrentHashMap<>());
   }
 
   @Override
@@ -54,7 +50,7 @@ final class CborConversions extends BeanDeserializerModifier {
       JsonDeserializer<?> guarded =
           ClassUtil.isNonStaticInnerClass(type)
               ? reader
-              : CborSkipGuard.ifNeeded(CborSetterGuard.ifNeeded(ofClass, writing), bean, skips);
+              : CborSkipGuard.of(CborSetterGuard.ifNeeded(ofClass, writing), bean, writing);
       return CborClassGuard.ifNeeded(guarded, ofClass.getValueInstantiator(), bean);
     }
     // Jackson describes a Long as a long, so only the reader knows which of them is declared.

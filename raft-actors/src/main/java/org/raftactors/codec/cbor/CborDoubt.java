@@ -2,8 +2,10 @@ package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import java.util.Date;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.Replaying;
 
 /**
  * A stored item that {@link CborItems} does not list for its declared type. Reading goes on, and
@@ -47,5 +49,12 @@ record CborDoubt(String place, String problem, Object item) {
 
   void note() {
     CborDoubts.note(this);
+  }
+
+  /** Notes that a stored field or name is skipped, unless the reader must accept that. */
+  static void noteSkipped(DeserializationContext context, String problem, String name) {
+    if (context.getAttribute(CborExactReader.IS_EXACT) != null && !Replaying.isRestoring()) {
+      new CborDoubt("", problem, name).note();
+    }
   }
 }

@@ -1,11 +1,18 @@
 package org.raftactors.codec.cbor;
 
+import static com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS;
+
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -25,12 +32,21 @@ import org.slf4j.LoggerFactory;
  * was read, as a {@code long} with {@code @JsonFormat(shape = STRING)} does. Only values of the
  * second kind are encoded again to find that out.
  *
+ * <p>A codec that is not exact also accepts a conversion that keeps an item's text, a missing
+ * primitive, and both forms of times, because such data may have no other reader.
+ *
  * <p>While {@link Replaying}, a value that would be refused is read as Jackson does it, with one
- * warning.
+ * warning. A codec that is not exact reads a snapshot in the same way.
  */
 public final class CborExactReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
+
+  /** An attribute of each reader that notes doubts. It is false if the codec is not exact. */
+  static final String IS_EXACT = "raft-actors-is-exact";
+
+  /** An attribute of the reader that tries whether a class has written a value. */
+  static final String IS_TRIAL = "raft-actors-is-trial";
 
   /** Reads the same input with any reader, as often as it is asked. */
   @FunctionalInterface
@@ -45,6 +61,11 @@ public final class CborExactReader {
   private final CBORMapper mapper;
   private final UnaryOperator<ObjectReader> options;
   private final ObjectWriter writer;
+  private final boolean isExact;
+
+  /** Kotlin's usual sets have an order, which only the lenient reader loses. */
+  private final boolean ordersSets;
+
   private final CborReadOnly readOnly = new CborReadOnly();
   private final ObjectReader exact;
 
@@ -68,7 +89,14 @@ public final class CborExactReader {
    * @param isDefault false unless the codec has the format of {@link Codec#of}, and reads nulls
    */
   public CborExactReader(
-      Class<?> type, CBORMapper mapper, UnaryOperator<ObjectReader> options, boolean isDefault) {
+      Class<?> type,
+      CBORMapper mapper,
+      UnaryOperator<ObjectReader> options,
+      boolean isExact,
+      boolean isDefault,
+      @Nullable CborLanguage language) {
+    this.isExact = isExact;
+    this.ordersSets = language == CborLanguage.KOTLIN;
     this.type = type;
     this.mapper = mapper;
     this.options = options;
@@ -83,9 +111,17 @@ public final class CborExactReader {
     finder = ofCodec;
   }
 
-  /** Returns null for a codec that is no {@link CborCodec}, or that converts values. */
+  /** Returns null for a codec that is no {@link CborCodec}. */
   public static @Nullable CborExactReader of(Codec<?> codec) {
     return KeyedCodec.withoutKeys(codec) instanceof CborCodec<?> cbor ? finder.apply(cbor) : null;
+  }
+
+  public boolean isExact() {
+    return isExact;
+  }
+
+  static boolean converts(DeserializationContext context) {
+    return Boolean.FALSE.equals(context.getAttribute(IS_EXACT));
   }
 
   /** Tells whether the class of a value proves that it comes back. */
@@ -112,14 +148,17 @@ public final class CborExactReader {
 
   private ObjectReader guarded(@Nullable CborReadOnly annotations) {
     CBORMapper copy = mapper.copy();
-    copy.registerModule(
-        new SimpleModule(CborConversions.class.getName())
-            .setDeserializerModifier(new CborConversions(mapper, this::warn)));
+    SimpleModule guards = new SimpleModule(CborConversions.class.getName());
+    if (ordersSets) {
+      guards.addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+      Replaying.noteOtherValues();
+    }
+    copy.registerModule(guards.setDeserializerModifier(new CborConversions(mapper)));
     if (annotations != null) {
       copy.setConfig(
           copy.getDeserializationConfig().withInsertedAnnotationIntrospector(annotations));
     }
-    return options.apply(CborMappers.readerFor(copy, type));
+    return options.apply(CborMappers.readerFor(copy, type)).withAttribute(IS_EXACT, isExact);
   }
 
   /**
@@ -133,24 +172,35 @@ public final class CborExactReader {
     try {
       value = readWithAllFields(input);
     } catch (IOException | RuntimeException e) {
-      if (!Replaying.isUnderWay()) {
+      if (!Replaying.isUnderWay() && (isExact || !Replaying.isRestoring())) {
         throw e;
       }
       value = input.readWith(lenient);
       warn(
-          "A committed entry cannot be refused, so a value is converted. Otherwise, the error would"
-              + " be: "
+          "A committed entry or a snapshot cannot be refused, so a value is converted. Otherwise,"
+              + " the error would be: "
               + CodecException.adviceIn(e).orElse("cannot read " + type.getName()));
       return value;
     }
     Class<?> owner = readOnly.owner();
-    if (owner == null || !Replaying.isUnderWay()) {
+    if ((owner == null && !ordersSets) || !Replaying.isUnderWay()) {
       return value;
+    } else if (owner != null) {
+      warn(
+          "A committed entry is applied without the READ_ONLY fields of %s. Remove that access, or use StateStore.recording"
+              .formatted(owner.getName()));
     }
-    warn(
-        "A committed entry is applied without the READ_ONLY fields of %s. Remove that access, or use StateStore.recording"
-            .formatted(owner.getName()));
     return input.readWith(lenient);
+  }
+
+  /** Returns the value if this codec's class reads all of it exactly, and skips nothing. */
+  Optional<Object> tryToRead(TokenBuffer stored, JavaType bound) {
+    try {
+      ObjectReader trial = exact.forType(bound).withAttribute(IS_TRIAL, true);
+      return Optional.ofNullable(readExactly(it -> it.readValue(stored.asParser(mapper)), trial));
+    } catch (IOException | CodecException ofAnotherClass) {
+      return Optional.empty();
+    }
   }
 
   /** Reads a value with all its fields, but lets Jackson convert its items. */
@@ -169,7 +219,7 @@ public final class CborExactReader {
     }
   }
 
-  /** The check of values warns when such a field is lost. */
+  /** The check of values refuses a new value in which such a field is lost. */
   private @Nullable Object readWithAllFields(Input input) throws IOException {
     try {
       return readExactly(input, exact);
@@ -192,7 +242,14 @@ public final class CborExactReader {
       Object value = input.readWith(reader);
       CborDoubts doubts = CborDoubts.exchange(null);
       if (doubts != null) {
-        String advice = doubts.firstNotIn(value == null ? null : doubtsOfOwnForm(value, reader));
+        String advice = doubts.firstNotIn(doubtsOfOwnForm(value, writer, reader));
+        if (advice != null && !isExact) {
+          ObjectWriter other =
+              writer.isEnabled(WRITE_DATES_AS_TIMESTAMPS)
+                  ? writer.without(WRITE_DATES_AS_TIMESTAMPS)
+                  : writer.with(WRITE_DATES_AS_TIMESTAMPS);
+          advice = doubts.firstNotIn(doubtsOfOwnForm(value, other, reader));
+        }
         if (advice != null) {
           throw new CodecException("cannot read " + type.getName() + ": " + advice);
         }
@@ -204,10 +261,12 @@ public final class CborExactReader {
   }
 
   /** Returns the doubts about the bytes that the present classes write for a value. */
-  private @Nullable CborDoubts doubtsOfOwnForm(Object value, ObjectReader reader) {
+  private static @Nullable CborDoubts doubtsOfOwnForm(
+      @Nullable Object value, ObjectWriter form, ObjectReader reader) {
     try {
-      var unused = reader.readValue(writer.writeValueAsBytes(value));
-    } catch (IOException e) {
+      var unused = reader.readValue(form.writeValueAsBytes(value));
+    } catch (IOException | CodecException e) {
+      CborDoubts.exchange(null);
       return null; // So the first doubt stands, and is reported.
     }
     return CborDoubts.exchange(null);

@@ -14,7 +14,6 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
-import com.fasterxml.jackson.databind.util.IgnorePropertiesUtil;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * The fields that hold the data of a class. They are found once for each class.
  *
  * @param all the fields without those of the next two lists
- * @param readOnly the fields that only the default codec reads
- * @param ignored the fields that an annotation leaves out
+ * @param dropped the fields that may be lost, because {@code @JsonIgnoreProperties} names them
+ * @param ignored the other fields that an annotation leaves out
  * @param isOpaque true if the class belongs to the JDK or to a language, so that it lists no fields
  */
 record CborFields(
     List<Field> all,
-    List<Field> readOnly,
+    List<Field> dropped,
     List<Field> ignored,
     boolean isOpaque,
     boolean hasEquals) {
@@ -107,7 +106,7 @@ record CborFields(
   private static CborFields find(Class<?> type, boolean hasEquals) {
     AnnotatedClass owner = AnnotatedClassResolver.resolve(CONFIG, CONFIG.constructType(type), null);
     List<Field> fields = new ArrayList<>();
-    List<Field> readOnly = new ArrayList<>();
+    List<Field> dropped = new ArrayList<>();
     List<Field> ignored = new ArrayList<>();
     for (AnnotatedField field : owner.fields()) {
       String name = field.getName();
@@ -130,12 +129,14 @@ record CborFields(
       if (!holdsData(field) || members.stream().anyMatch(CborFields::isBackReference)) {
         continue;
       }
-      if (omits(owner, field)
+      if (drops(owner, field)) {
+        dropped.add(new Field(field, null, false));
+      } else if (omits(owner, field)
           || field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
           || members.stream().anyMatch(CborFields::isIgnored)) {
         ignored.add(new Field(field, null, false));
       } else if (members.stream().anyMatch(it -> hasAccess(it, Access.READ_ONLY))) {
-        readOnly.add(new Field(field, getter, true));
+        fields.add(new Field(field, getter, true));
       } else {
         boolean isNamed = members.stream().anyMatch(it -> it.hasAnnotation(JsonProperty.class));
         boolean isDetected =
@@ -145,15 +146,11 @@ record CborFields(
       }
     }
     return new CborFields(
-        List.copyOf(fields), List.copyOf(readOnly), List.copyOf(ignored), false, hasEquals);
-  }
-
-  boolean hasHidden() {
-    return !readOnly.isEmpty() || !ignored.isEmpty();
+        List.copyOf(fields), List.copyOf(dropped), List.copyOf(ignored), false, hasEquals);
   }
 
   List<Field> withHidden() {
-    return Stream.of(all, readOnly, ignored).flatMap(List::stream).toList();
+    return Stream.of(all, dropped, ignored).flatMap(List::stream).toList();
   }
 
   /** Tells whether a value is more than null, zero, false or empty. */
@@ -195,15 +192,21 @@ record CborFields(
 
   /** Tells whether a class, or the field that holds a value, excludes a field by its name. */
   static boolean omits(Annotated holder, AnnotatedField field) {
-    Set<String> ignored = ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder).getIgnored();
-    if (holder.hasAnnotation(JsonNaming.class)
-        && ignored.stream()
-            .anyMatch(it -> it.replaceAll("[-_.]", "").equalsIgnoreCase(field.getName()))) {
-      return true;
-    }
-    return IgnorePropertiesUtil.shouldIgnore(
-        storedName(field),
-        ignored,
-        ANNOTATIONS.findPropertyInclusionByName(CONFIG, holder).getIncluded());
+    Set<String> included = ANNOTATIONS.findPropertyInclusionByName(CONFIG, holder).getIncluded();
+    return isListed(holder, field) || (included != null && !included.contains(storedName(field)));
+  }
+
+  /** A list that allows getters or setters only limits the web, and does not give a value up. */
+  static boolean drops(Annotated holder, AnnotatedField field) {
+    var list = ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder);
+    return isListed(holder, field) && !list.getAllowGetters() && !list.getAllowSetters();
+  }
+
+  private static boolean isListed(Annotated holder, AnnotatedField field) {
+    Set<String> listed = ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder).getIgnored();
+    return listed.contains(storedName(field))
+        || (holder.hasAnnotation(JsonNaming.class)
+            && listed.stream()
+                .anyMatch(it -> it.replaceAll("[-_.]", "").equalsIgnoreCase(field.getName())));
   }
 }

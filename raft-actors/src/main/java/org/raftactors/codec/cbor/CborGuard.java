@@ -50,6 +50,11 @@ abstract class CborGuard extends DelegatingDeserializer {
         Objects.requireNonNullElseGet(
             context.getContextualType(), () -> context.constructType(handledType()));
     JsonDeserializer<?> reader = context.handlePrimaryContextualization(_delegatee, property, type);
+    return forField(reader, property);
+  }
+
+  /** Returns the reader with a guard, or without one if the field needs none. */
+  JsonDeserializer<?> forField(JsonDeserializer<?> reader, @Nullable BeanProperty property) {
     return asksForConversions(property) ? reader : around(reader, CborDoubt.placeOf(property));
   }
 

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class CborMappers {
 
   private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
-  private static final AnnotationIntrospector STANDARD = new JacksonAnnotationIntrospector();
+  private static final AnnotationIntrospector STANDARD = new CborTypeNames.Annotations();
 
   private CborMappers() {}
 
@@ -50,7 +49,6 @@ public final class CborMappers {
     CBORMapper.Builder builder =
         omittingAbsent(new CborSealedTypes())
             .accessorNaming(new CborComponents())
-            .addHandler(new CborSealedTypes.OwnName())
             .addModule(new CborExtraTypes())
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class));
     return checked(builder.build(), CborProperties.REFUSED);
@@ -110,6 +108,7 @@ public final class CborMappers {
         .annotationIntrospector(annotations)
         .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule())
         .addModule(CborSeconds.module())
+        .addHandler(new CborUnknownFields())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }

@@ -13,7 +13,9 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +39,9 @@ public final class CborMissingFields extends StdValueInstantiator {
   private static final String STRICT_FOR_PRIMITIVES = "raft-actors-strict-for-primitives";
 
   private record Missing(CborMissingFields of, String field) {}
+
+  /** The last value of a reading that lacked parameters other than options. */
+  private record Incomplete(Object value, List<SettableBeanProperty> lacking) {}
 
   /** What the value that this thread decodes lacks. Jackson refuses unknown fields only later. */
   private static final ThreadLocal<@Nullable Set<Missing>> NOTICED = new ThreadLocal<>();
@@ -115,6 +120,7 @@ public final class CborMissingFields extends StdValueInstantiator {
   public Object createFromObjectWith(
       DeserializationContext context, SettableBeanProperty[] parameters, PropertyValueBuffer values)
       throws IOException {
+    List<SettableBeanProperty> lacking = null;
     for (SettableBeanProperty parameter : parameters) {
       if (values.hasParameter(parameter)) {
         continue;
@@ -123,9 +129,23 @@ public final class CborMissingFields extends StdValueInstantiator {
         values.assignParameter(parameter, defaultOf(context, parameter));
       } else if (!mayBeMissing(parameter)) {
         missing(context, parameter);
+        lacking = lacking == null ? new ArrayList<>() : lacking;
+        lacking.add(parameter);
       }
     }
-    return super.createFromObjectWith(context, parameters, values);
+    Object value = super.createFromObjectWith(context, parameters, values);
+    if (lacking != null) {
+      context.setAttribute(Incomplete.class, new Incomplete(value, lacking));
+    }
+    return value;
+  }
+
+  /** Returns what a value lacked. Jackson reports its unknown fields right after making it. */
+  @SuppressWarnings("ReferenceEquality") // An equal value may have had all its fields.
+  static List<SettableBeanProperty> of(Object value, DeserializationContext context) {
+    return context.getAttribute(Incomplete.class) instanceof Incomplete last && last.value == value
+        ? last.lacking
+        : List.of();
   }
 
   private @Nullable Object defaultOf(DeserializationContext context, SettableBeanProperty parameter)

@@ -78,7 +78,7 @@ public final class CborRemedies {
           + " list each class in @JsonSubTypes. A renamed class needs its old name in"
           + " @JsonTypeName";
     } else if (failure instanceof UnrecognizedPropertyException unknown) {
-      return "%s lacks a stored field: declare it, or give a renamed field its old name with @JsonProperty"
+      return "%s lacks a stored field: declare it, give a renamed field its old name with @JsonProperty, or name it in @JsonIgnoreProperties if it may be lost"
           .formatted(unknown.getReferringClass().getName());
     } else if (failure instanceof InvalidDefinitionException invalid && invalid.getType() != null) {
       return "Jackson cannot handle %s there: use records as values, and strings, numbers or enums as keys of maps"

@@ -69,8 +69,13 @@ final class CborScalarGuard extends CborGuard {
       } else if (token == JsonToken.VALUE_STRING && takesText) {
         return readText(in, context);
       }
-      doubtOf(in, type).note();
-      return _delegatee.deserialize(in, context);
+      CborDoubt doubt = doubtOf(in, type);
+      String text = CborExactReader.converts(context) ? in.getValueAsString() : null;
+      Object read = _delegatee.deserialize(in, context);
+      if (text == null || !text.equals(String.valueOf(read))) {
+        doubt.note();
+      }
+      return read;
     } catch (JsonProcessingException | DateTimeException | NumberFormatException e) {
       String problem =
           type.isEnum() && token == JsonToken.VALUE_STRING

@@ -3,23 +3,17 @@ package org.raftactors.codec.cbor;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,27 +28,13 @@ import org.raftactors.codec.CodecException;
  * {@code @JsonSubTypes}. The application's own annotations win. As with those annotations, a class
  * of a sealed type writes its name even where it is the declared type.
  */
-public final class CborSealedTypes extends JacksonAnnotationIntrospector {
+public final class CborSealedTypes extends CborTypeNames.Annotations {
 
   private static final long serialVersionUID = 1L;
 
   /** A value that was stored before its class joined the sealed type has no name. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, requireTypeIdForSubtypes = OptBoolean.FALSE)
   private interface Implied {}
-
-  /** Lets a class read the values of a deployment in which it belongs to a sealed type. */
-  static final class OwnName extends DeserializationProblemHandler {
-    @Override
-    public boolean handleUnknownProperty(
-        DeserializationContext context,
-        JsonParser in,
-        JsonDeserializer<?> reader,
-        Object value,
-        String field)
-        throws IOException {
-      return field.equals("@type") && reader.handledType().getSimpleName().equals(in.getText());
-    }
-  }
 
   CborSealedTypes() {}
 

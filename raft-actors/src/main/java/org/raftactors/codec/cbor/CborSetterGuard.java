@@ -129,7 +129,7 @@ final class CborSetterGuard extends CborGuard {
   @Override
   public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
       throws IOException {
-    if (in.currentToken().isScalarValue()) {
+    if (in.currentToken().isScalarValue() || CborExactReader.converts(context)) {
       return _delegatee.deserialize(in, context);
     }
     Object outer = context.getAttribute(primitives);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.core.util.JsonParserSequence;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -17,31 +18,26 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns when Jackson skips a stored value that the class would not write again, whichever
- * annotation is the cause. Such annotations are usual for the web, but the next write erases the
- * value.
+ * Refuses a value of which Jackson skips a stored field, whichever annotation is the cause. Such
+ * annotations are usual for the web, but the next write would erase the field. {@link
+ * CborUnknownFields} decides about the fields that no annotation covers.
  */
 final class CborSkipGuard extends CborGuard {
 
   private static final long serialVersionUID = 1L;
 
-  /**
-   * What the guards of one codec share.
-   *
-   * @param harmless the names that each class may skip
-   */
-  record Shared(
-      ObjectMapper writing, Consumer<String> warnings, Map<Class<?>, Set<String>> harmless) {}
-
   /** Notes the fields of one value that are skipped. */
   private static final class Watched extends JsonParserDelegate {
     private final JsonStreamContext value = getParsingContext();
     private final List<String> skipped = new ArrayList<>();
+    private @Nullable String typeName;
 
     Watched(JsonParser in) {
       super(in);
@@ -53,35 +49,62 @@ final class CborSkipGuard extends CborGuard {
       JsonStreamContext at = getParsingContext();
       at = currentToken().isStructStart() ? at.getParent() : at;
       // A value whose type is also a field comes from two parsers, and so has two contexts.
-      if ((at == value || delegate instanceof JsonParserSequence)
-          && at.inObject()
-          && !hasToken(JsonToken.VALUE_NULL)) {
-        skipped.add(at.getCurrentName());
+      if ((at != value && !(delegate instanceof JsonParserSequence))
+          || !at.inObject()
+          || hasToken(JsonToken.VALUE_NULL)) {
+        return super.skipChildren();
+      }
+      String name = at.getCurrentName();
+      if (CborUnknownFields.TYPE.equals(name)) {
+        typeName = getText();
+      } else if (!CborUnknownFields.skipAndTellIfEmpty(delegate)) {
+        skipped.add(name);
       }
       return super.skipChildren();
     }
   }
 
-  private final transient Shared shared;
+  private final transient ObjectMapper writing;
+  private final boolean classSkips;
+  private final transient @Nullable BeanProperty field;
 
-  private CborSkipGuard(JsonDeserializer<?> reader, String place, Shared shared) {
-    super(reader, place);
-    this.shared = shared;
+  /** The names that each class may skip in this field. A builder can make several classes. */
+  private final transient Map<Class<?>, Set<String>> harmless = new ConcurrentHashMap<>();
+
+  private CborSkipGuard(
+      JsonDeserializer<?> reader,
+      ObjectMapper writing,
+      boolean classSkips,
+      @Nullable BeanProperty field) {
+    super(reader, "");
+    this.writing = writing;
+    this.classSkips = classSkips;
+    this.field = field;
   }
 
-  /** Returns the reader itself if no annotation lets it skip a field. */
-  static JsonDeserializer<?> ifNeeded(
-      JsonDeserializer<?> reader, BeanDescription bean, Shared shared) {
+  /** The guard stays only where the class, or the field that holds it, has such an annotation. */
+  static CborGuard of(JsonDeserializer<?> reader, BeanDescription bean, ObjectMapper writing) {
     boolean skips =
         !bean.getIgnoredPropertyNames().isEmpty()
             || bean.getClassAnnotations().has(JsonIgnoreProperties.class)
             || bean.getClassAnnotations().has(JsonIncludeProperties.class);
-    return skips ? new CborSkipGuard(reader, "", shared) : reader;
+    return new CborSkipGuard(reader, writing, skips, null);
   }
 
   @Override
   CborGuard around(JsonDeserializer<?> reader, String at) {
-    return new CborSkipGuard(reader, at, shared);
+    return new CborSkipGuard(reader, writing, classSkips, field);
+  }
+
+  @Override
+  JsonDeserializer<?> forField(JsonDeserializer<?> reader, @Nullable BeanProperty property) {
+    boolean fieldSkips =
+        property != null
+            && (property.getAnnotation(JsonIgnoreProperties.class) != null
+                || property.getAnnotation(JsonIncludeProperties.class) != null);
+    return classSkips || fieldSkips
+        ? new CborSkipGuard(reader, writing, classSkips, property)
+        : reader;
   }
 
   @Override
@@ -89,35 +112,50 @@ final class CborSkipGuard extends CborGuard {
       throws IOException {
     Watched watched = new Watched(in);
     Object read = _delegatee.deserialize(watched, context);
-    if (read != null
-        && !watched.skipped.isEmpty()
-        && context.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        && !shared
-            .harmless
-            .computeIfAbsent(read.getClass(), this::harmlessIn)
-            .containsAll(watched.skipped)) {
-      // It does not name the field, whose name could be the key of a map.
-      String text =
-          "%s skips a stored field because of an annotation such as @JsonIgnore or ignoreUnknown,"
-              + " so storing it again erases that field. If the field is needed, declare it without"
-              + " that annotation, and use another class for the web. If it may be lost, remove it"
-              + " and name it in @JsonIgnoreProperties";
-      shared.warnings.accept(text.formatted(read.getClass().getName()));
+    if (read == null) {
+      return null;
+    } else if (watched.typeName != null) {
+      CborUnknownFields.checkTypeName(context, read.getClass(), watched.typeName);
+    }
+    for (String name : watched.skipped) {
+      if (harmless.computeIfAbsent(read.getClass(), this::harmlessIn).contains(name)) {
+        continue;
+      }
+      if (context.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)) {
+        CborDoubt.noteSkipped(context, problemOf(read.getClass(), name), name);
+      } else {
+        CborUnknownFields.checkForRenaming(context, read, name);
+      }
     }
     return read;
   }
 
-  /** Derived values are written again, and a listed name without a field is meant to be lost. */
+  /** It shows only a name that the class declares, because any other could be the key of a map. */
+  private static String problemOf(Class<?> type, String name) {
+    boolean isDeclared =
+        CborFields.BY_CLASS.get(type).withHidden().stream()
+            .anyMatch(it -> CborFields.storedName(it.member()).equals(name));
+    return ("%s would skip %s because of an annotation such as @JsonIgnore or ignoreUnknown:"
+            + " declare the field without it, or name it in @JsonIgnoreProperties if it may be"
+            + " lost")
+        .formatted(type.getName(), isDeclared ? "the field \"" + name + "\"" : "a stored field");
+  }
+
+  /** Derived values are written again, and a listed name is meant to be lost. */
   private Set<String> harmlessIn(Class<?> type) {
-    BeanDescription bean =
-        shared.writing.getSerializationConfig().introspect(shared.writing.constructType(type));
-    JsonIgnoreProperties listed = bean.getClassAnnotations().get(JsonIgnoreProperties.class);
-    Set<String> names = new HashSet<>(listed == null ? List.of() : List.of(listed.value()));
-    names.add("@type");
+    BeanDescription bean = writing.getSerializationConfig().introspect(writing.constructType(type));
+    Set<String> names = new HashSet<>();
     bean.findProperties().forEach(written -> names.add(written.getName()));
-    for (CborFields.Field field : CborFields.BY_CLASS.get(type).ignored()) {
-      names.remove(CborFields.storedName(field.member()));
-    }
+    Stream.of(
+            bean.getClassAnnotations().get(JsonIncludeProperties.class),
+            field == null ? null : field.getAnnotation(JsonIncludeProperties.class))
+        .filter(Objects::nonNull)
+        .forEach(included -> names.retainAll(List.of(included.value())));
+    Stream.of(
+            bean.getClassAnnotations().get(JsonIgnoreProperties.class),
+            field == null ? null : field.getAnnotation(JsonIgnoreProperties.class))
+        .filter(Objects::nonNull)
+        .forEach(listed -> names.addAll(List.of(listed.value())));
     return names;
   }
 }

@@ -301,7 +301,7 @@ public final class LocalPartition<C, Q, R> {
       byte[] bytes = limits.encode(codec, value, maxBytes);
       decode(codec, bytes);
       if (value != null) {
-        ValueCheck.REFUSE.verify(codec, value, bytes);
+        ValueCheck.REFUSE.verifyResult(codec, value, bytes);
       }
       return bytes;
     } catch (ValueTooLargeException e) {

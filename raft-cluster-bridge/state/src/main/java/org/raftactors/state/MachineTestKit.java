@@ -169,7 +169,7 @@ public final class MachineTestKit<C, Q, R> {
             .withFallback(ConfigFactory.defaultApplication())
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     Config defaults = ConfigFactory.defaultReference().withOnlyPath("raft-actors.codecs");
-    return ValueCheck.of(own.withFallback(defaults)).withRefusals(true);
+    return ValueCheck.of(own.withFallback(defaults));
   }
 
   /**

@@ -38,9 +38,9 @@ data object Insufficient : Reply()
 
 val codecs: Codecs<Command, String, Reply> =
   Codecs(
-      CborCodec.forKotlin(Command::class.java).exact(),
+      CborCodec.forKotlin(Command::class.java),
       Codec.of(String::class.java),
-      CborCodec.forKotlin(Reply::class.java).exact(),
+      CborCodec.forKotlin(Reply::class.java),
     )
     .withKeys({ command -> command.account }, { account -> account })
 
@@ -62,7 +62,7 @@ fun describe(outcome: ProposalResult<Reply>): String =
 /** The one row of an account. */
 internal data class Account(val amount: Long)
 
-private val accounts = CborCodec.forKotlin(Account::class.java).exact()
+private val accounts = CborCodec.forKotlin(Account::class.java)
 
 /** Balances of accounts. A query is the name of an account. */
 class Ledger : DiskMachine<Command, String, Reply> {

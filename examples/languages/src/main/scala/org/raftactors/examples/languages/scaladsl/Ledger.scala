@@ -27,9 +27,9 @@ object Ledger {
 
   val codecs: Codecs[Command, String, Reply] =
     new Codecs(
-      CborCodec.forScala(classOf[Command]).exact(),
+      CborCodec.forScala(classOf[Command]),
       Codec.of(classOf[String]),
-      CborCodec.forScala(classOf[Reply]).exact()
+      CborCodec.forScala(classOf[Reply])
     ).withKeys(command => command.account, account => account)
 
   def application(system: ActorSystem[_]): RaftApplication[Command, String, Reply] =
@@ -39,7 +39,7 @@ object Ledger {
   /** The one row of an account. */
   final case class Account(amount: Long)
 
-  private val accounts = CborCodec.forScala(classOf[Account]).exact()
+  private val accounts = CborCodec.forScala(classOf[Account])
 }
 
 /** Balances of accounts. A query is the name of an account. */

@@ -3,6 +3,7 @@ package org.raftactors.examples.languages.kotlindsl
 import ch.qos.logback.classic.Logger
 import ch.qos.logback.classic.spi.ILoggingEvent
 import ch.qos.logback.core.read.ListAppender
+import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonInclude
 import com.fasterxml.jackson.databind.JsonNode
 import com.fasterxml.jackson.databind.node.ObjectNode
@@ -13,6 +14,7 @@ import org.assertj.core.api.Assertions.assertThatThrownBy
 import org.junit.jupiter.api.Test
 import org.raftactors.CborCodec
 import org.raftactors.Codec
+import org.raftactors.ReadBack
 import org.slf4j.LoggerFactory
 
 class KotlinCodecTest {
@@ -28,6 +30,14 @@ class KotlinCodecTest {
   )
 
   data class Priced(val account: String, val amount: Double)
+
+  data class Tagged(val tags: Set<String>)
+
+  data class Grown(val account: String, val amount: Long, val tags: List<String> = emptyList())
+
+  data class Login(val name: String) {
+    @get:JsonIgnore var hash: String? = null
+  }
 
   data class Times(val account: String, val amount: Long, val times: Int = 1)
 
@@ -97,19 +107,36 @@ class KotlinCodecTest {
   }
 
   @Test
-  fun anExactCodec_refusesAChangedType_andReadsAllElse() {
+  fun theCodec_refusesAChangedType_andReadsAllElse() {
     val priced = codec<Priced>().encode(Priced("a", 19.99))
-    assertThat(codec<Old>().read(priced)).isEqualTo(Old("a", 19))
-    refused("\"amount\"", "old type") { CborCodec.forKotlin(Old::class.java).exact().read(priced) }
+    refused("\"amount\"", "old type") { CborCodec.forKotlin(Old::class.java).read(priced) }
     refused("\"amount\"", "old type") { Codec.of(Old::class.java).read(priced) }
 
     val value = Mixed(Id("x"), true, "u", mapOf(1L to listOf(2L)), listOf(Insufficient), "a" to 3L)
-    val exact = CborCodec.forKotlin(Mixed::class.java).exact()
+    val exact = CborCodec.forKotlin(Mixed::class.java)
     assertThat(exact.read(exact.encode(value))).isEqualTo(value)
-    assertThat(CborCodec.forKotlin(Defaults::class.java).exact().read(old))
+    assertThat(CborCodec.forKotlin(Defaults::class.java).read(old))
       .isEqualTo(Defaults("a", 5, limit = null))
-    assertThat(CborCodec.forKotlin(Renamed::class.java, ToOwner).exact().read(old))
+    assertThat(CborCodec.forKotlin(Renamed::class.java, ToOwner).read(old))
       .isEqualTo(Renamed(Id("a"), 5, 1))
+  }
+
+  @Test
+  fun aSet_keepsItsOrder() {
+    val value = Tagged(setOf("pear", "fig", "apple"))
+    assertThat(codec<Tagged>().run { read(ReadBack.encode(this, value)) }.tags)
+      .containsExactly("pear", "fig", "apple")
+  }
+
+  @Test
+  fun anAddedList_isSkippedByTheEarlierClass_whileItIsEmpty() {
+    assertThat(codec<Old>().read(codec<Grown>().encode(Grown("a", 5)))).isEqualTo(Old("a", 5))
+    refused("tags") { codec<Old>().read(codec<Grown>().encode(Grown("a", 5, listOf("b")))) }
+  }
+
+  @Test
+  fun anIgnoredValue_isRefused() {
+    refused("\"hash\"") { ReadBack.encode(codec<Login>(), Login("a").apply { hash = "b" }) }
   }
 
   @Test

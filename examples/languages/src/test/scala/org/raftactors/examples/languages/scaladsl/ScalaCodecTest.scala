@@ -111,11 +111,7 @@ class ScalaCodecTest extends AnyFunSuite {
   private def classOfTag[T: ClassTag] = classTag[T].runtimeClass.asInstanceOf[Class[T]]
   private def codec[T: ClassTag]: Codec[T] = CborCodec.forScala(classOfTag[T])
   private def read[T](codec: Codec[T], bytes: Array[Byte]): T = codec.decode(bytes, 0, bytes.length)
-  private def exact[T: ClassTag]: Codec[T] = CborCodec.forScala(classOfTag[T]).exact()
-  private def copy[T: ClassTag](value: T): T = {
-    exact[T].encode(value) // It reads the value back, and must accept what the other codec does.
-    read(codec[T], codec[T].encode(value))
-  }
+  private def copy[T: ClassTag](value: T): T = read(codec[T], codec[T].encode(value))
   private def old = codec[Old].encode(Old("a", 5))
 
   private def refused(words: String*)(call: => Any): Unit = {
@@ -123,12 +119,11 @@ class ScalaCodecTest extends AnyFunSuite {
     words.foreach(word => assert(message.contains(word)))
   }
 
-  test("an exact codec refuses a changed type") {
+  test("the codec refuses a changed type") {
     val priced = codec[Priced].encode(Priced("a", 19.99))
-    assert(read(codec[Old], priced) == Old("a", 19))
-    refused("\"amount\"", "old type")(read(exact[Old], priced))
-    assert(read(exact[Priced], old) == Priced("a", 5))
-    assert(read(exact[Defaults], old) == Defaults("a", 5, reference = None))
+    refused("\"amount\"", "old type")(read(codec[Old], priced))
+    assert(read(codec[Priced], old) == Priced("a", 5))
+    assert(read(codec[Defaults], old) == Defaults("a", 5, reference = None))
   }
 
   test("case classes pass with collections, options and dates") {
