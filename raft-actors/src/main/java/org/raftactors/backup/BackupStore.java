@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.monitoring.LogText;
 
 /**
  * A place for backups away from the cluster: a directory, or a bucket of an object store. Holds
@@ -47,8 +48,7 @@ public interface BackupStore {
       return StoreProvider.of(location.strip());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "The location is '" + StoreProvider.withoutSecrets(location) + "', but " + e.getMessage(),
-          e);
+          "The location is '" + LogText.withoutSecrets(location) + "', but " + e.getMessage(), e);
     }
   }
 

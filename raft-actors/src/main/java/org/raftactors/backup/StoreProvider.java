@@ -2,6 +2,7 @@ package org.raftactors.backup;
 
 import java.util.ServiceLoader;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Makes the stores of one kind of URL. An optional artifact offers its provider to {@link
@@ -39,8 +40,7 @@ public interface StoreProvider {
 
   /** Returns a refused URL for a message. Other programs take credentials in such URLs. */
   static String withoutSecrets(String url) {
-    return url.replaceAll("://[^/:@?]*:[^@]*@", "://***@")
-        .replaceAll("(?i)([?&][^=&]*(secret|token|password|signature)[^=&]*=)[^&]*", "$1***");
+    return LogText.withoutSecrets(url);
   }
 
   /** Makes the store of a URL with the provider of its scheme. */

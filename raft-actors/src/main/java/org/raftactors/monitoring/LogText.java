@@ -119,7 +119,7 @@ public final class LogText {
    */
   public static String quote(Throwable failure) {
     return redact(failure, MAX_DEPTH) instanceof Redacted
-        ? rootClass(failure) + QUOTE + failure + "]"
+        ? rootClass(failure) + QUOTE + withoutSecrets(failure.toString()) + "]"
         : failure.toString();
   }
 
@@ -133,6 +133,19 @@ public final class LogText {
   public static String withoutQuotes(String text) {
     int start = text.indexOf(QUOTE);
     return start < 0 ? text : text.substring(0, start);
+  }
+
+  /**
+   * Removes the credentials that other programs take in URLs, such as those of buckets or of JDBC.
+   *
+   * @param text a URL, or a message that may have some
+   * @return the text with {@code ***} in place of users, passwords and secret parameters
+   */
+  public static String withoutSecrets(String text) {
+    return text.replaceAll("(?<!pekko)://([^/:@?\\s\\[]*:(\\S*|\\D[^@]*)|[^/?\\s]*)@", "://***@")
+        .replaceAll(
+            "(?i)([?&;][\\w.-]*(secret|token|passw|pwd|signature|credential)[\\w.-]*=).*?(?=&|'?,?(\\s|$))",
+            "$1***");
   }
 
   /**

@@ -147,6 +147,13 @@ public final class Security implements Extension {
   /** A misspelt key would leave a node open without a word. */
   private static void checkKeys(Config config) {
     for (var setting : config.getConfig(PATH).entrySet()) {
+      for (String key : KEYS) {
+        if (setting.getKey().startsWith(key + ".")) { // The further name may be a token.
+          throw new IllegalArgumentException(
+              "%s.%s must be one text, but is a section. Write secrets into a file, and name that file"
+                  .formatted(PATH, key));
+        }
+      }
       if (!KEYS.contains(setting.getKey())) {
         throw new IllegalArgumentException(
             SettingsReader.noSetting(PATH, Set.of(setting.getKey()), KEYS));

@@ -1,11 +1,11 @@
 package org.raftactors.security;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
@@ -36,12 +36,17 @@ public record TextFile(String setting, String path, String text) {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(Path.of(path))) {
       bytes = in.readNBytes(MAX_BYTES + 1);
-    } catch (NoSuchFileException e) {
-      throw unread.bad("there is no such file");
-    } catch (AccessDeniedException e) {
-      throw unread.bad("this user may not read it");
     } catch (IOException | InvalidPathException e) {
-      throw unread.bad("it cannot be read: " + e.getMessage());
+      if (!new File(path).exists()) { // The text of the exception repeats the value, too.
+        throw new IllegalArgumentException(
+            setting
+                + " must name a file, but there is no such file where this user may look. The value"
+                + " is not shown, because it may be the secret itself: write that into a file");
+      }
+      throw unread.bad(
+          e instanceof AccessDeniedException
+              ? "this user may not read it"
+              : "it cannot be read: " + e.getMessage());
     }
     if (bytes.length > MAX_BYTES) {
       throw unread.bad("it may have at most 16 MiB");

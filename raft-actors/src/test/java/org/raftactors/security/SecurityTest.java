@@ -11,6 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,32 @@ class SecurityTest {
     assertThatThrownBy(() -> Security.checkFiles(config))
         .hasMessageStartingWith("raft-actors.security." + key + " is no setting")
         .hasMessageNotContaining("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "admin hunter2hunter2hunter2",
+        "-----BEGIN PRIVATE KEY-----\nMIGH/hunter2+AgEA\n-----END PRIVATE KEY-----",
+        "hunter2\0"
+      })
+  void secretInPlaceOfItsFile_isNotRepeated(String secret) {
+    for (String value : List.of(secret, secret.repeat(1_000))) {
+      Throwable refusal = catchThrowable(() -> TextFile.read("the.setting", value));
+
+      assertThat(refusal).hasMessageStartingWith("the.setting must name a file").hasNoCause();
+      assertThat(refusal).hasMessageNotContaining("hunter2");
+    }
+  }
+
+  @Test
+  void tokensAsASection_areNotRepeated() {
+    Config config =
+        ConfigFactory.parseString("raft-actors.security.tokens { hunter2 = admin }")
+            .withFallback(plainText("refused"));
+    assertThatThrownBy(() -> Security.checkFiles(config))
+        .hasMessageStartingWith("raft-actors.security.tokens must be one text")
+        .hasMessageNotContaining("hunter2");
   }
 
   @Test

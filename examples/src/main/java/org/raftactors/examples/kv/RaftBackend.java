@@ -16,6 +16,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
+import org.raftactors.admin.auth.TokenGuard;
+import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.admin.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -108,6 +110,8 @@ class RaftBackend implements KvBackend {
 
   @Override
   public Route adminRoutes() {
-    return UnguardedRoutes.of(system).orElse(UnguardedRoutes.metrics(system));
+    boolean hasTokens = !system.settings().config().getString(TokenGuard.SETTING).isEmpty();
+    Route routes = hasTokens ? AdminRoutes.of(system) : UnguardedRoutes.of(system);
+    return routes.orElse(UnguardedRoutes.metrics(system));
   }
 }

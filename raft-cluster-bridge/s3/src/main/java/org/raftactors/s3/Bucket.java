@@ -82,7 +82,7 @@ final class Bucket {
       try (DefaultCredentialsProvider provider = DefaultCredentialsProvider.builder().build()) {
         credentials = provider.resolveCredentials();
       } catch (RuntimeException e) {
-        throw new Failures.SetupException(Failures.NO_CREDENTIALS, e);
+        throw Failures.noCredentials(e, System.getenv());
       }
     }
     return credentials;

@@ -1,9 +1,12 @@
 package org.raftactors.s3;
 
+import java.io.File;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LogText;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -29,6 +32,20 @@ final class Failures {
   }
 
   private Failures() {}
+
+  /** The SDK repeats the name of a token's file that it cannot read, which may be the token. */
+  static SetupException noCredentials(RuntimeException cause, Map<String, String> environment) {
+    String text = LogText.withoutSecrets(Objects.toString(cause.getMessage(), cause.toString()));
+    for (var variable : environment.entrySet()) {
+      String value = variable.getValue().strip();
+      if (variable.getKey().matches("AWS_.*(SECRET|TOKEN|CREDENTIALS_FILE).*")
+          && !value.isEmpty()
+          && !new File(value).exists()) {
+        text = text.replace(value, "$" + variable.getKey());
+      }
+    }
+    return new SetupException(NO_CREDENTIALS, new IllegalStateException(text));
+  }
 
   /** Returns the HTTP status of the server's refusal, or 0 for another failure. */
   static int status(@Nullable Throwable failure) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.raftactors.backup.StoreProvider;
+import org.raftactors.monitoring.LogText;
 
 /**
  * A URL {@code s3://bucket/prefix?option=value&option=value}. As in the AWS command line, every
@@ -93,6 +94,6 @@ record Location(String bucket, String prefix, Map<String, String> options) {
 
   /** Returns the URL of a key, or of the prefix, without the options. */
   String url(String key) {
-    return ("s3://" + bucket + "/" + key).replaceFirst("/$", "");
+    return LogText.withoutSecrets("s3://" + bucket + "/" + key).replaceFirst("/$", "");
   }
 }

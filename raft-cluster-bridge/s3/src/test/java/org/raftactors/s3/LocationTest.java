@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.InputStream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,5 +101,21 @@ class LocationTest extends WithScriptedServer {
     assertThat(Upload.partBytes(625L << 30)).isEqualTo(64 << 20);
     assertThatThrownBy(() -> store("").put("a", InputStream.nullInputStream(), (625L << 30) + 1))
         .hasMessageContaining("625 GiB");
+  }
+
+  @Test
+  void secretInThePrefix_isNotInTheUrlOfMessages() {
+    Location location = Location.parse("s3://bucket/kv&secret=hunter2");
+
+    assertThat(location.url(location.prefix())).isEqualTo("s3://bucket/kv&secret=***");
+  }
+
+  @Test
+  void tokenInPlaceOfItsFile_isNotInTheFailure() {
+    var cause = new IllegalStateException("NoSuchFileException: hunter2");
+
+    assertThat(Failures.noCredentials(cause, Map.of("AWS_WEB_IDENTITY_TOKEN_FILE", "hunter2")))
+        .rootCause()
+        .hasMessage("NoSuchFileException: $AWS_WEB_IDENTITY_TOKEN_FILE");
   }
 }

@@ -109,7 +109,13 @@ final class SpringProperties {
     // YAML reads on and off as booleans, but some settings take "off" in place of a number.
     String text = raw instanceof Boolean flag ? (flag ? "on" : "off") : raw.toString();
     boolean isOurs = plain(name).matches("raft\\.?actors.*|pekko.*");
-    text = isOurs ? spring.resolveRequiredPlaceholders(text) : text;
+    try {
+      text = isOurs ? spring.resolveRequiredPlaceholders(text) : text;
+    } catch (
+        IllegalArgumentException e) { // Spring's message ends with the value, or a secret in it.
+      String problem = String.valueOf(e.getMessage()).replaceFirst("(?s) in value .*", "");
+      throw new IllegalArgumentException("%s (%s): %s".formatted(name, origin, problem));
+    }
     if (known instanceof ConfigList) {
       var elements = Stream.of(text.split(",")).map(String::strip).filter(one -> !one.isEmpty());
       return ConfigValueFactory.fromIterable(elements.toList(), origin);

@@ -2,6 +2,7 @@ package org.raftactors.spring;
 
 import java.util.function.Supplier;
 import org.raftactors.cluster.internal.support.storage.PassingFailure;
+import org.raftactors.monitoring.LogText;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -27,7 +28,7 @@ final class StartFailure extends RuntimeException implements ExitCodeGenerator {
   }
 
   StartFailure(Throwable cause, boolean mayPass) {
-    super("The node cannot start: " + reasons(cause), cause);
+    super("The node cannot start: " + LogText.withoutSecrets(reasons(cause)), cause);
     this.mayPass = mayPass;
   }
 

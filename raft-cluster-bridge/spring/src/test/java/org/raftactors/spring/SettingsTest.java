@@ -142,6 +142,16 @@ class SettingsTest {
   }
 
   @Test
+  void unknownPlaceholder_isNamedWithoutTheValueAroundIt() throws IOException {
+    var file = yaml("raft-actors.security.tokens: admin hunter2 ${ABSENT}");
+
+    assertThatThrownBy(() -> load(file))
+        .hasMessageContainingAll("raft-actors.security.tokens", "ABSENT")
+        .hasMessageNotContaining("hunter2")
+        .hasNoCause();
+  }
+
+  @Test
   void exits_areOff_unlessTheSettingAsksForThem() {
     assertThat(exits(load().config())).hasSizeGreaterThan(5).containsOnly(false);
     Config exiting = load(properties(Map.of("raft-actors.spring.exit-jvm", true))).config();

@@ -110,6 +110,22 @@ public final class TokenGuard {
                         .orElse(inner)));
   }
 
+  /**
+   * Tells whether a caller may see keys and the messages of exceptions.
+   *
+   * @param request of Pekko HTTP
+   * @return true if its token has the role admin
+   */
+  public boolean isAdmin(HttpRequest request) {
+    return accessOf(authorization(request)) == Access.ADMIN;
+  }
+
+  private Access accessOf(String authorization) {
+    return authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+        ? tokens.get().accessOf(authorization.substring(SCHEME.length()).strip())
+        : Access.PUBLIC;
+  }
+
   private static String authorization(HttpRequest request) {
     return request.getHeader("Authorization").map(HttpHeader::value).orElse("");
   }
@@ -132,7 +148,7 @@ public final class TokenGuard {
     if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return unauthorized("the request needs the header 'Authorization: Bearer TOKEN'");
     }
-    Access granted = tokens.get().accessOf(authorization.substring(SCHEME.length()).strip());
+    Access granted = accessOf(authorization);
     if (granted == Access.PUBLIC) {
       return unauthorized("the token is not known");
     }

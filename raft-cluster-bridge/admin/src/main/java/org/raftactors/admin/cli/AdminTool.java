@@ -189,7 +189,8 @@ public final class AdminTool {
         out.print(
             CommandLines.help(command)
                 .replace("{variable}", variable)
-                .replace("{nodes}", nodes.isBlank() ? "none" : nodes));
+                .replace(
+                    "{nodes}", nodes.isBlank() ? "none" : nodes.replaceAll("(?s).*@", "***@")));
         return DONE;
       }
       return run(command, rest, output) ? DONE : FAILED;
@@ -227,7 +228,8 @@ public final class AdminTool {
     CommandSpec spec = command.getCommandSpec();
     String first = arguments.isEmpty() ? "" : arguments.get(0);
     if (spec.args().isEmpty() || (!spec.subcommands().isEmpty() && first.matches("[^-].*"))) {
-      throw new BadArgumentException("'" + first + "' is not a command of " + spec.qualifiedName());
+      throw new BadArgumentException(
+          "'" + CommandLines.withoutValue(first) + "' is not a command of " + spec.qualifiedName());
     }
     try {
       var parsed =

@@ -5,7 +5,6 @@ import java.util.List;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.backup.DoubtfulPlaces;
-import org.raftactors.backup.StoreProvider;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ShellWord;
 import picocli.CommandLine.Model.ArgSpec;
@@ -22,7 +21,7 @@ final class DoubtfulArguments {
     for (ArgSpec argument : parsed.matchedArgs()) {
       for (String value : argument.originalStringValues()) {
         if (argument.paramLabel().matches("ARCHIVE|DIR|FILE.*")) {
-          String shown = LogText.key(StoreProvider.withoutSecrets(value));
+          String shown = LogText.key(LogText.withoutSecrets(value));
           DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value))
               .ifPresent(doubt -> output.complain(shown + " " + doubt));
         }

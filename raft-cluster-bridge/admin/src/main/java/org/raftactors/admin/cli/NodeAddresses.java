@@ -34,6 +34,13 @@ public final class NodeAddresses {
   }
 
   private static List<String> parse(String name, String list, String pattern, String form) {
+    if (list.contains("@")) { // The messages would repeat it.
+      throw new BadArgumentException(
+          name
+              + " has a user or password before an @, but a node is written "
+              + form
+              + ", and its token belongs in RAFT_TOKEN or RAFT_TOKEN_FILE");
+    }
     List<String> nodes = new ArrayList<>();
     for (String text : list.split(",", -1)) {
       String node = text.strip().replaceFirst("/+$", "");

@@ -19,6 +19,7 @@ import java.util.Map;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupLabel;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
 
 /** The results of commands as text for people, and problems as one line each. */
@@ -55,7 +56,7 @@ final class TextOutput {
   }
 
   void complain(String problem) {
-    err.println(program + ": " + problem);
+    err.println(program + ": " + LogText.withoutSecrets(problem));
   }
 
   void complain(String node, IOException problem) {

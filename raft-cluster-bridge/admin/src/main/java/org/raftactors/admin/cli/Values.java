@@ -11,6 +11,7 @@ import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoreProvider;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine;
 
 /** Reads the values of arguments. The name of the argument begins each error message. */
@@ -59,7 +60,7 @@ final class Values {
       throw new BadArgumentException(
           name
               + " is '"
-              + StoreProvider.withoutSecrets(value)
+              + LogText.withoutSecrets(value)
               + "', but must be a local path: a bucket holds only backups and archives");
     }
     try {
@@ -98,7 +99,7 @@ final class Values {
       return open.apply(value.strip());
     } catch (IllegalArgumentException e) {
       throw new BadArgumentException(
-          name + " is '" + StoreProvider.withoutSecrets(value) + "', but " + e.getMessage());
+          name + " is '" + LogText.withoutSecrets(value) + "', but " + e.getMessage());
     }
   }
 }

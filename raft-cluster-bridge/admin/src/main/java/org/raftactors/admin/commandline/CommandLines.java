@@ -141,7 +141,7 @@ public final class CommandLines {
         throw new BadArgumentException(
             "'%s' is not an argument of %s%s"
                 .formatted(
-                    word,
+                    withoutValue(word),
                     name(spec),
                     isExact(label) ? ". If it is the " + label + ", write -- in front of it" : ""));
       }
@@ -165,6 +165,16 @@ public final class CommandLines {
     } catch (ParameterException e) {
       throw new BadArgumentException(explain(e, spec, operands));
     }
+  }
+
+  /**
+   * Shortens an unknown option for a message, because it may be {@code --token=SECRET}.
+   *
+   * @param word as it was typed
+   * @return an option without its value, and any other word as it is
+   */
+  public static String withoutValue(String word) {
+    return word.replaceFirst("(?s)^(-[^=]*=).+", "$1...");
   }
 
   /**

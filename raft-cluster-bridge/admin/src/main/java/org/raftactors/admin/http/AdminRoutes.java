@@ -89,7 +89,8 @@ public final class AdminRoutes {
    * @throws IllegalArgumentException if the file of tokens is bad
    */
   public static Route of(ActorSystem<?> system) {
-    Route routes = new TokenGuard(system, Access::ofAdminRoutes).guard(UnguardedRoutes.of(system));
+    TokenGuard guard = new TokenGuard(system, Access::ofAdminRoutes);
+    Route routes = Withholding.guard(guard, UnguardedRoutes.of(system));
     return concat(below("health", routes), below("raft", routes), below("cluster", routes));
   }
 

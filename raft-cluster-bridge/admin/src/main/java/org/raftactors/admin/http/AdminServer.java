@@ -83,7 +83,7 @@ final class AdminServer implements OperatorServer {
     InetAddress address = resolve(host);
     Route routes = client == null ? ofNode(system) : ofClient(system, client);
     LocalToken local = new LocalToken(address, port);
-    Route guarded = new TokenGuard(system, local).guard(routes);
+    Route guarded = Withholding.guard(new TokenGuard(system, local), routes);
     Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
     if (https.isEmpty()) {
       Security.get(system).checkPlainText("the server for operators", host);

@@ -131,6 +131,6 @@ final class Workers {
   private static String messageOf(Throwable failure) {
     return failure instanceof JournalException || failure instanceof Conflict
         ? String.valueOf(failure.getMessage())
-        : failure.toString();
+        : LogText.withoutSecrets(failure.toString());
   }
 }
