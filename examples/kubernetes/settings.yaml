@@ -12,6 +12,8 @@ data:
   # Pods that are no longer on their first volume. With "kv-1=2 kv-4=3", pod kv-1 is on its second
   # one and runs node kv-1-g2, which replaces node kv-1. Entries stay for good.
   KV_GENERATIONS: ""
+  # The id of the cluster, which each node logs at its start. No pod joins without it.
+  KV_CLUSTER_ID: ""
   # Half of the memory is left to RocksDB, buffers and the JVM itself.
   # The script kv-node adds examples/deploy/jvm.options and examples/deploy/jvm.env, which are in the image.
   KV_NODE_JAVA_OPTS: -XX:MaxRAMPercentage=50 -XX:+UseParallelGC -XX:MetaspaceSize=160m

@@ -50,7 +50,6 @@ data:
           "app-1@app-1."${POD_DOMAIN}":2551"
           "app-2@app-2."${POD_DOMAIN}":2551"
         ]
-        bootstrap = off
         bootstrap = ${?RAFT_BOOTSTRAP}
       }
       replication-link.port = 2552
@@ -64,9 +63,10 @@ data:
         tls.crl = "/etc/raft/tls/ca.crl"
       }
 
-      # Yours: for each, s3://bucket/prefix or a directory that all pods mount. Empty switches it off.
-      log-archive.directory = ""
-      periodic-backups.directory = ""
+      # Yours: for each, s3://bucket/prefix or a directory that all pods mount. The word none
+      # switches it off. The pods do not start until you have replaced both values.
+      log-archive.directory = ${name-a-place-or-write-none}
+      periodic-backups.directory = ${name-a-place-or-write-none}
     }
 
   join.conf: |
@@ -74,6 +74,8 @@ data:
 
     raft-actors.node {
       join = on
+      # The id of the cluster, which each node logs at its start. No pod joins without it.
+      cluster-id = ""
       # The present node ids of the first three pods.
       initial-nodes = [
         "app-0@app-0."${POD_DOMAIN}":2551"

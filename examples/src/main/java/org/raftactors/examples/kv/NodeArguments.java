@@ -28,7 +28,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param seeds all nodes of the initial cluster, this one among them
  * @param dataDir directory of this node's log
  * @param partitions number of partitions that the store begins with
- * @param mayCreate true if the node may take part in creating a cluster
  * @param joins true if the seeds are nodes of a cluster that this one joins
  * @param replaces the node whose place it takes, empty if none
  * @param settings those that further arguments stand for, by their keys
@@ -42,7 +41,6 @@ record NodeArguments(
     List<Seed> seeds,
     Path dataDir,
     int partitions,
-    boolean mayCreate,
     boolean joins,
     String replaces,
     Map<String, Object> settings) {
@@ -63,6 +61,7 @@ record NodeArguments(
           "--zone NAME",
           "--bind ADDRESS",
           "--bootstrap on|off",
+          "--cluster-id ID",
           "--link-port PORT",
           "--tls-cert FILE",
           "--tls-key FILE",
@@ -130,7 +129,6 @@ record NodeArguments(
             seeds,
             path(required(given, "--data-dir")),
             number("--partitions", given.getOrDefault("--partitions", "4"), 100_000),
-            onOrOff("--bootstrap", given.getOrDefault("--bootstrap", "on")),
             joins,
             joins && given.containsKey("--replaces")
                 ? nodeId("--replaces", given.get("--replaces"))
@@ -170,6 +168,12 @@ record NodeArguments(
             "--link-port is '" + link + "', but must differ from --port and --http-port");
       }
       settings.put("raft-actors.replication-link.port", link);
+    }
+    if (given.containsKey("--bootstrap")) {
+      settings.put("raft-actors.node.bootstrap", onOrOff("--bootstrap", given.get("--bootstrap")));
+    }
+    if (given.containsKey("--cluster-id")) {
+      settings.put("raft-actors.node.cluster-id", given.get("--cluster-id"));
     }
     if (given.containsKey("--state")) {
       settings.put(KvMachines.KIND, KvMachines.kindOf(given.get("--state")));
@@ -227,9 +231,7 @@ record NodeArguments(
     // Only remoting has connections of Pekko here. On its threads, they cost fewer thread switches.
     more.put("pekko.io.tcp.worker-dispatcher", "pekko.remote.default-remote-dispatcher");
     more.put("pekko.io.tcp.management-dispatcher", "pekko.remote.default-remote-dispatcher");
-    if (!mayCreate) {
-      more.put("raft-actors.node.bootstrap", "off");
-    }
+
     if (joins) {
       more.put("raft-actors.node.join", "on");
       more.put("raft-actors.node.replaces", replaces);

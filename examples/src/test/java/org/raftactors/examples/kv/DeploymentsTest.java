@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.examples.process.Programs;
 import org.raftactors.fixtures.Installed;
 
@@ -33,14 +34,16 @@ class DeploymentsTest {
     NodeArguments node = node("kv-1", Map.of());
     assertThat(node.host()).isEqualTo("kv-1.kv-nodes.shop.svc.cluster.local");
     assertThat(node.seeds()).hasSize(yaml("statefulset").at("/spec/replicas").asInt());
-    assertThat(node.mayCreate()).isFalse();
-    assertThat(node("kv-1", Map.of("KV_BOOTSTRAP", "on")).mayCreate()).isTrue();
+    assertThat(NodeSettings.bootstraps(node.config())).isFalse();
+    assertThat(NodeSettings.bootstraps(node("kv-1", Map.of("KV_BOOTSTRAP", "on")).config()))
+        .isTrue();
   }
 
   @Test
   void furtherPod_joinsThePresentNodes() throws Exception {
-    NodeArguments node = node("kv-10", Map.of("KV_GENERATIONS", "kv-1=2"));
+    NodeArguments node = node("kv-10", Map.of("KV_GENERATIONS", "kv-1=2", "KV_CLUSTER_ID", "c7"));
     assertThat(node.joins()).isTrue();
+    assertThat(node.config().getString("raft-actors.node.cluster-id")).isEqualTo("c7");
     assertThat(node.replaces()).isEmpty();
     assertThat(node.seeds()).map(NodeArguments.Seed::id).containsExactly("kv-0", "kv-1-g2", "kv-2");
   }
@@ -113,7 +116,7 @@ class DeploymentsTest {
   @Test
   void unit_startsAnInitialNodeOrOneThatJoins() throws Exception {
     String settings = Files.readString(UNIT.resolveSibling("kv-node.env"));
-    assertThat(service(settings).mayCreate()).isFalse();
+    assertThat(NodeSettings.bootstraps(service(settings).config())).isFalse();
     assertThat(service(settings.replace("#KV_CLUSTER", "KV_CLUSTER")).joins()).isTrue();
   }
 

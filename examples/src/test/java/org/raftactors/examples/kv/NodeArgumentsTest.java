@@ -115,7 +115,8 @@ class NodeArgumentsTest {
   @Test
   void bootstrap_canBeTurnedOff() throws Exception {
     String key = "raft-actors.node.bootstrap";
-    assertThat(NodeArguments.parse(GOOD.toArray(String[]::new)).config().getBoolean(key)).isTrue();
+    assertThat(NodeArguments.parse(GOOD.toArray(String[]::new)).config().getString(key))
+        .isEqualTo("auto");
     NodeArguments parsed = NodeArguments.parse(with("--bootstrap", "off").toArray(String[]::new));
     assertThat(parsed.config().getBoolean(key)).isFalse();
     refused(with("--bootstrap", "no"), "--bootstrap is 'no', but must be on or off");

@@ -66,7 +66,7 @@ class DnsNamesIT {
   private NodeProcess start(int number, String address, Path data) throws IOException {
     int httpPort = cluster.node(number).httpPort();
     String line =
-        "--node-id n%1$d --host n%1$d.test --bind %2$s --port %3$d --http-port %4$d --partitions 1 --seeds n1@n1.test:%5$d,n2@n2.test:%6$d --data-dir"
+        "--node-id n%1$d --host n%1$d.test --bind %2$s --port %3$d --http-port %4$d --partitions 1 --bootstrap on --seeds n1@n1.test:%5$d,n2@n2.test:%6$d --data-dir"
             .formatted(
                 number, address, cluster.port(number), httpPort, cluster.port(1), cluster.port(2));
     List<String> arguments =

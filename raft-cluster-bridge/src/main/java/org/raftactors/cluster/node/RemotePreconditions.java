@@ -30,13 +30,7 @@ public final class RemotePreconditions {
               .formatted(config.getString("pekko.actor.provider")));
     }
     checkEncryption(system);
-    String pinned = config.getString("raft-actors.node.cluster-id");
-    if (!pinned.isEmpty() && config.getString("raft-actors.remote.cluster-id").isEmpty()) {
-      LOG.warn(
-          "raft-actors.node.cluster-id = {} guards only nodes, so this client uses the first"
-              + " cluster that answers: set raft-actors.remote.cluster-id",
-          pinned);
-    }
+
     DiscoverySettings.check(config);
     for (String kind : List.of("actor-refs", "manifests")) {
       String key = ARTERY + "advanced.compression." + kind + ".max";

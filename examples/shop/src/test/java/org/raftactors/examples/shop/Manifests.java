@@ -14,6 +14,7 @@ import java.util.Map;
 /** The objects that {@code kubectl apply -k} takes from a copy of the manifests. */
 record Manifests(List<JsonNode> objects) {
 
+  static final String NO_PLACE = "${name-a-place-or-write-none}";
   static final Path FOLDER = Path.of("..", "deploy", "kubernetes").toAbsolutePath();
 
   static Manifests ofTheStarter(Shell shell) throws Exception {

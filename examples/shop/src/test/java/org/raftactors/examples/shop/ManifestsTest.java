@@ -1,6 +1,7 @@
 package org.raftactors.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
@@ -69,7 +70,11 @@ class ManifestsTest {
     assertThat(config.getBoolean("pekko.remote.deployment.enable-allow-list")).isTrue();
     assertThat(config.getString("raft-actors.persistence.rocksdb.store.directory"))
         .isEqualTo(pod.mounted(Namespace.VOLUME));
-    assertThat(config.getBoolean("raft-actors.node.bootstrap")).isFalse();
+    assertThat(config.hasPath("raft-actors.node.bootstrap")).isFalse();
+    for (String section : List.of("log-archive", "periodic-backups")) {
+      assertThatThrownBy(() -> config.getConfig("raft-actors." + section).resolve())
+          .hasMessageContaining(Manifests.NO_PLACE);
+    }
     assertThat(config.getInt("http-port")).isEqualTo(pod.manifests().port("http"));
     assertThat(config.getInt("raft-actors.node.partitions")).isEqualTo(1);
   }

@@ -92,6 +92,10 @@ final class Namespace {
 
   void resetSettings() {
     settings.putAll(manifests.settings());
+    editSettings(
+        text ->
+            text.replace(Manifests.NO_PLACE, "none")
+                .replace("cluster-id = \"\"", "cluster-id = any"));
   }
 
   void editSettings(UnaryOperator<String> edit) {

@@ -115,19 +115,24 @@ class SystemdIT {
         machine,
         "/etc/wallet/node.conf",
         text ->
-            text.replace("= \"n1", "= \"" + machine).replace(", \"n3@n3.example.com:2551\"", ""));
+            text.replace("= \"n1", "= \"" + machine)
+                .replace(", \"n3@n3.example.com:2551\"", "")
+                .replace(Manifests.NO_PLACE, "none"));
   }
 
   private void startFirst() throws Exception {
     for (String machine : MACHINES) {
-      edit(machine, "/etc/wallet/node.conf", text -> text.replace("strap = off", "strap = on"));
+      edit(
+          machine,
+          "/etc/wallet/node.conf",
+          text -> text.replace("# bootstrap = on", "bootstrap = on"));
       start(machine);
     }
     for (String machine : MACHINES) {
       String ready = "https://" + address(machine) + ":8558/health/ready";
       Shell.await(
           () -> assertThat(shell.curl("--write-out", "%{http_code}", ready)).endsWith("200"));
-      edit(machine, "/etc/wallet/node.conf", text -> text.replace("strap = on", "strap = off"));
+      edit(machine, "/etc/wallet/node.conf", text -> text.replace("bootstrap = on", ""));
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Option;
 abstract class ClientCommand implements Callable<Boolean> {
 
   private static final String NODES = "raft-actors.remote.nodes";
+  private static final String CLUSTER_ID = "raft-actors.remote.cluster-id";
   private static final String EXTENSIONS = "pekko.library-extensions";
   private static final String TERMINATION = "org.raftactors.cluster.pekko.PlainTermination";
   private static final String MODE = JournalSettings.PATH + ".mode";
@@ -128,6 +130,13 @@ abstract class ClientCommand implements Callable<Boolean> {
           "neither raft-actors.node.initial-nodes nor %s names a node. Run this program with the application's configuration, such as -Dconfig.file=FILE"
               .formatted(NODES));
     }
+    // The command runs with a node's settings, which need not name the cluster.
+    String cluster =
+        Stream.of(CLUSTER_ID, "raft-actors.node.cluster-id")
+            .map(application::getString)
+            .filter(id -> !id.isEmpty())
+            .findFirst()
+            .orElse("any");
     String mode = application.getString(MODE);
     List<String> kept =
         application.getStringList(EXTENSIONS).stream()
@@ -136,6 +145,7 @@ abstract class ClientCommand implements Callable<Boolean> {
     Map<String, Object> chosen =
         Map.ofEntries(
             Map.entry(NODES, nodes),
+            Map.entry(CLUSTER_ID, cluster),
             Map.entry(MODE, "client"),
             Map.entry(
                 MODE + "-of-nodes",

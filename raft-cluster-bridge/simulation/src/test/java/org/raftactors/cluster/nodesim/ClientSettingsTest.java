@@ -53,11 +53,10 @@ class ClientSettingsTest {
   }
 
   @Test
-  void clusterIdOfNodes_isReported_inAClient() {
+  void client_keepsToTheClusterIdOfNodes_whenItHasNoOwn() {
     try (var cluster = new SteeredCluster(1, Map.of(), false).start()) {
-      client(cluster, "raft-actors.node.cluster-id", "other");
-
-      assertThat(cluster.warnings("cluster-id = other guards only nodes")).isOne();
+      assertThat(client(cluster, "raft-actors.node.cluster-id", "other").remote().clusterId())
+          .isEmpty();
     }
   }
 

@@ -49,6 +49,7 @@ class RemoteNamesTest {
       // The test's sockets never shake hands, but must count as established connections.
       var config =
           ConfigFactory.parseString("pekko.remote.artery.advanced.handshake-timeout = 1h")
+              .withFallback(ConfigFactory.parseString("raft-actors.remote.cluster-id = any"))
               .withFallback(NodeConfigs.remote(List.of(roster), "remote"));
       RaftRemote.get(ActorSystem.create(Behaviors.empty(), "node-test", config));
       System.in.readAllBytes();

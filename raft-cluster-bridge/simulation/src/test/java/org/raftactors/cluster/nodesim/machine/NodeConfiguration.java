@@ -44,6 +44,10 @@ public final class NodeConfiguration {
                             DIRECTORY,
                             "raft-actors.security.plain-text",
                             "allowed",
+                            "raft-actors.node.bootstrap",
+                            "on",
+                            "raft-actors.node.cluster-id",
+                            "any",
                             NEWEST_LEVEL,
                             false)))
                 .withFallback(included)

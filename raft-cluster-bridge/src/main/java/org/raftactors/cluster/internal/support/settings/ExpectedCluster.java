@@ -32,7 +32,7 @@ public record ExpectedCluster(boolean mayBeNew, String id, ClusterKind kind) {
   private String rule() {
     return mayBeNew
         ? "raft-actors.node.cluster-id = " + id + " says that it belongs to that cluster"
-        : "raft-actors.node.bootstrap = off says that its cluster exists (auto is off unless all"
-            + " initial nodes are on loopback)";
+        : "raft-actors.node.bootstrap = off says that its cluster exists (the default, auto, is off"
+              + " unless all initial nodes are on loopback)";
   }
 }

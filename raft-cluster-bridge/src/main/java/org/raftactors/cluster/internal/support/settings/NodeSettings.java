@@ -62,7 +62,8 @@ public record NodeSettings(
   /** Longer than the 5.5 s after which remoting retries a connection. */
   private static final Duration FOUNDING_DELAY = Duration.ofSeconds(6);
 
-  private static final String ON_LOOPBACK = ".*@(localhost|127(\\.[0-9]+){3}|\\[::1]):[0-9]+";
+  private static final String ON_LOOPBACK =
+      "(?i).*@(localhost\\.?|127(\\.[0-9]+){3}|\\[::1]):[0-9]+";
 
   private static final String[] KEYS = {
     "node-id",
@@ -141,7 +142,7 @@ public record NodeSettings(
         reader.number("background-starts-per-second", 1, 100_000),
         bootstraps(config),
         reader.flag("begin-at-newest-level"),
-        reader.text("cluster-id"),
+        ClusterIdSetting.read(config, PATH),
         ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
         reader.duration("hello-interval", tenMillis, minute),
         join,
@@ -175,7 +176,11 @@ public record NodeSettings(
   }
 
   private static boolean isOnLoopback(SettingsReader reader) {
-    return reader.texts("initial-nodes").stream().allMatch(node -> node.matches(ON_LOOPBACK));
+    return areOnLoopback(reader.texts("initial-nodes"));
+  }
+
+  static boolean areOnLoopback(List<String> nodes) {
+    return nodes.stream().allMatch(node -> node.matches(ON_LOOPBACK));
   }
 
   /** Reads the number of loops of the node's dispatcher, which is empty for {@code auto}. */

@@ -53,14 +53,19 @@ public record RemoteSettings(
     var settings =
         new RemoteSettings(
             nodes.isEmpty() ? Roster.EMPTY : Roster.parse(reader.path("nodes"), nodes, false),
-            reader.text("cluster-id"),
+            ClusterIdSetting.read(config, PATH),
             reader.duration("probe-interval", Duration.ofMillis(50), Duration.ofSeconds(10)),
             reader.flag("shut-down-at-other-cluster"),
             config.hasPath(JOURNAL_MODE) && config.getString(JOURNAL_MODE).equals("client"),
             SettingsReader.of(config, "raft-actors.partition")
                 .size("max-entry-bytes", 1, Integer.MAX_VALUE),
             ClientSettings.read(config));
-    reader.refuseOtherKeys();
+    reader.refuseOtherKeys("cluster-id");
+    ClusterIdSetting.refusal(config, PATH, "nodes")
+        .ifPresent(
+            refusal -> {
+              throw new IllegalArgumentException(refusal);
+            });
     return settings;
   }
 }
