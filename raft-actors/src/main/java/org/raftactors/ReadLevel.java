@@ -68,11 +68,10 @@ public sealed interface ReadLevel {
    * for each key instead, because nodes may briefly disagree about a key's partition.
    *
    * <p>A token is rejected with the cause {@code foreign-token} if it lies beyond what the
-   * partition has committed, or if the entry at its index has another term. A token does not name
-   * its cluster, so a replica can accept the token of a write that a restore or a recovery has
-   * lost. This happens if the new entry at the token's index has the same term. It can also happen
-   * if log compaction has deleted that entry, because the replica then checks only that the token's
-   * term is not higher than the term of the last deleted entry.
+   * partition has committed, or if the entry at its index has another term. A restore and a
+   * recovery skip many terms, so the token of a write that they have lost is rejected. Once log
+   * compaction has deleted its entry, any other token from before them is rejected, too. Only in a
+   * partition that the new cluster has created can an old token match by accident.
    *
    * @param token of an earlier answer
    * @return the level

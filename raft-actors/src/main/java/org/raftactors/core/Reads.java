@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.TermGap;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.ReadIndexRequest;
 import org.raftactors.core.message.ReadIndexResponse;
@@ -244,7 +245,7 @@ final class Reads {
   private boolean isOfAnotherHistory(LogPosition entry) {
     LogPosition base = state.log.base().position();
     if (entry.index() < base.index()) {
-      return entry.term() > base.term();
+      return entry.term() > base.term() || TermGap.separates(entry.term(), base.term());
     }
     return entry.index() <= state.commitIndex() && !state.log.contains(entry);
   }

@@ -24,6 +24,7 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.TermGap;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.offline.recovery.EntrySpool;
@@ -162,7 +163,8 @@ final class PlanApplication {
       throws IOException {
     MappedPartition partition =
         Objects.requireNonNull(map.partition(new PartitionId(planned.partition())));
-    ReplicaWriter writer = store.writer(spec(partition.id()), planned.term());
+    ReplicaSpec target = spec(partition.id());
+    ReplicaWriter writer = store.writer(target, planned.term() + TermGap.of(target.clusterId()));
     if (planned.replica() == 0) {
       // An empty log has its initial range. It gets any other by giving the rest of all keys away.
       Optional<PositionRange> initial = RecoveredMap.initialRange(map, partition.id());

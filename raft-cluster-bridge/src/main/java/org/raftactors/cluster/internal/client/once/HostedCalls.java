@@ -29,6 +29,7 @@ import org.raftactors.core.hosted.client.Ending;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Request;
+import org.raftactors.core.log.TermGap;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.post.Declined;
 
@@ -260,7 +261,11 @@ final class HostedCalls implements Listener<HostedCall> {
   @Override
   public void answered(HostedCall call, Outcome outcome) {
     Token at = Objects.requireNonNull(token);
-    if (outcome.term() != 0 && outcome.index() != at.index()) {
+    // A retry gets the token of its first copy, unless that is a token of the cluster's
+    // predecessor.
+    if (outcome.term() != 0
+        && outcome.index() != at.index()
+        && !TermGap.separates(outcome.term(), at.term())) {
       at = new Token(at.partition(), at.generation(), outcome.term(), outcome.index());
     }
     open.remove(call);

@@ -41,6 +41,7 @@ import org.raftactors.cluster.internal.support.storage.RestoreArea;
 import org.raftactors.cluster.internal.support.storage.RoomWait;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.log.TermGap;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.apply.AppliedDigest;
@@ -303,15 +304,12 @@ public final class NodeRestoration implements Restoration {
       all.add(write(cluster, map, first, SnapshotView.of(SystemMachine.STATE.encode(map))));
       positions.put(ClusterMap.SYSTEM.value(), new RestoredAt(FIRST_MAP.index(), FIRST_MAP.term()));
     }
-    // The old cluster, and other clusters from this backup, have used the next terms. Skipping
-    // those terms tells their log tokens from the tokens of this cluster.
-    long skipped = 100_000L + Math.floorMod(cluster.clusterId().hashCode(), 900_000);
     for (SnapshotInfo each : all) {
       new ReplicaWriter(
               system,
               partitionSettings.get(),
               spec(cluster, map, each.header()),
-              each.position().term() + skipped)
+              each.position().term() + TermGap.of(cluster.clusterId()))
           .standOn(each, layout.isPresent());
     }
     return positions;
