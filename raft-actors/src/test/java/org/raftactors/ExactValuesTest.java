@@ -226,6 +226,20 @@ class ExactValuesTest {
     assertThat(read(Codec.of(Retired.class), newer).all()).containsExactly(new Name("a"));
   }
 
+  static final class Flat {
+    @JsonUnwrapped public Card card = new Card();
+    @JsonUnwrapped public Credentials login = new Credentials();
+  }
+
+  @Test
+  void unknownField_isRefused_ifItsClassHasUnwrappedFields() {
+    byte[] newer = Codec.of(Map.class).encode(Map.of("name", "a", "refunded", 30));
+
+    assertThat(stored(new Flat()).login.name).isEqualTo("a");
+    assertThatThrownBy(() -> read(Codec.of(Flat.class), newer))
+        .hasMessageContaining("stored field");
+  }
+
   /** Returns the codecs' warnings about one class. */
   private static List<String> logOf(Class<?> type, Runnable work) {
     Logger logger = (Logger) LoggerFactory.getLogger(CborCodec.class);

@@ -2,6 +2,7 @@ package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
@@ -101,6 +102,7 @@ final class CborSkipGuard extends CborGuard {
     boolean fieldSkips =
         property != null
             && (property.getAnnotation(JsonIgnoreProperties.class) != null
+                || property.getAnnotation(JsonUnwrapped.class) != null
                 || property.getAnnotation(JsonIncludeProperties.class) != null);
     return classSkips || fieldSkips
         ? new CborSkipGuard(reader, writing, classSkips, property)
