@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Option;
 
 /**
@@ -83,7 +85,7 @@ abstract class ClientCommand implements Callable<Boolean> {
       return run(system);
     } catch (Exception e) { // Code written in Scala throws checked exceptions, too.
       Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
-      return fail(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+      return fail(LogText.withoutSecrets(Objects.toString(cause.getMessage(), cause.toString())));
     } finally {
       if (system != null) {
         // Remoting warns about each connection that its own termination closes.
