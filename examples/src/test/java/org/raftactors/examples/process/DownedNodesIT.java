@@ -19,6 +19,7 @@ class DownedNodesIT {
   @RegisterExtension
   final ProcessCluster cluster =
       new ProcessCluster(
+          "raft-actors.node.form-cluster=on",
           "pekko.cluster.downing-provider-class=org.apache.pekko.cluster.sbr.SplitBrainResolverProvider",
           "pekko.cluster.split-brain-resolver.stable-after=5s",
           // A machine that is busy with other things could look like a network that is never

@@ -66,11 +66,12 @@ public final class RaftPersistence {
    * cannot be loaded. If events that the snapshot covers have been deleted, the recovery fails
    * instead of giving the entity a wrong state.
    *
-   * <p>With a snapshot store or a journal of another plugin, a recovery cannot notice that it has
-   * missed the snapshot that replaces deleted events. The entity then recovers with a wrong state.
-   * That happens if you change the snapshot store on existing data, if the store is local to a
-   * member, or if two instances of the entity run at once. An entity whose snapshot is ahead of the
-   * journal is fenced at every write, so do not keep an old snapshot store with an empty journal.
+   * <p>The default journal and the default snapshot store must both be replicated, or neither. If
+   * an entity names another plugin for one of them, its recovery cannot notice that it has missed
+   * the snapshot that replaces deleted events. The entity then recovers with a wrong state. That
+   * happens if you change the snapshot store on existing data, if the store is local to a member,
+   * or if two instances of the entity run at once. An entity whose snapshot is ahead of the journal
+   * is fenced at every write, so do not keep an old snapshot store with an empty journal.
    */
   public static final String SNAPSHOT_STORE = JournalSettings.PATH + ".snapshot";
 

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -166,29 +165,52 @@ class OneProcessTest {
   }
 
   @Test
-  void membersThatEachBeginAJournal_getAWarning() {
-    ActorSystem<Void> first = startNode(DEVELOPMENT);
-    int otherPort = FreePorts.one();
-    ActorSystem<Void> second = startNode(DEVELOPMENT, otherPort, "second");
-    Join join = Join.create(first.address());
+  void newJournal_isRefused_whileTheOldPluginIsConfigured() {
+    String old = DEVELOPMENT + "jdbc-journal.slick.db.url = \"jdbc:postgresql:shop\"\n";
 
-    LoggingTestKit.warn("is not a node of this process's journal")
-        .withOccurrences(2)
-        .expect(
-            first,
-            () -> {
-              Cluster.get(first).manager().tell(join);
-              Cluster.get(second).manager().tell(join);
-              return join;
-            });
+    assertThatThrownBy(() -> startNode(old))
+        .hasStackTraceContaining("recover as new")
+        .hasStackTraceContaining("jdbc-journal.class = null");
+    assertThat(directory).isEmptyDirectory();
+
+    await(new Entity(startNode(old + "jdbc-journal.class = null"), "a").persist("1"));
+    stop();
+    assertThat(Entity.recover(startNode(old), "a")).containsExactly("1");
+  }
+
+  @Test
+  void memberThatBringsASecondJournal_isShutDown() {
+    ActorSystem<Void> first = startNode(DEVELOPMENT);
+    ActorSystem<Void> second = startNode(DEVELOPMENT, FreePorts.one(), "second");
+    await(new Entity(first, "a").persist("1"));
+
+    Cluster.get(first).manager().tell(Join.create(first.address()));
+    Cluster.get(second).manager().tell(Join.create(first.address()));
+
+    await(second.getWhenTerminated());
+    assertThat(CoordinatedShutdown.get(second).getShutdownReason())
+        .contains(CoordinatedShutdown.incompatibleConfigurationDetectedReason());
+    assertThat(Entity.recover(first, "a")).containsExactly("1");
+  }
+
+  @Test
+  void strangerWithTheRoleOfNodes_isReported() {
+    ActorSystem<Void> stranger =
+        start(
+            include("raft-guest.conf") + "pekko.cluster.roles = [raft-node]",
+            Map.of("pekko.remote.artery.canonical.port", 0));
+    ActorSystem<Void> node = startNode(DEVELOPMENT);
+    await(new Entity(node, "a").persist("1"));
+    Cluster.get(stranger).manager().tell(Join.create(stranger.address()));
+    Cluster.get(node).manager().tell(Join.create(stranger.address()));
 
     Supplier<List<Finding>> findings =
-        () -> await(RaftNode.get(first).cluster().explain()).findings();
+        () -> await(RaftNode.get(node).cluster().explain()).findings();
     Predicate<Finding> isSecond = each -> each.code().equals("second-journal");
     Awaitility.await()
         .atMost(Duration.ofMinutes(3))
         .until(() -> findings.get().stream().anyMatch(isSecond));
-    Cluster.get(first).manager().tell(new Down(second.address()));
+    Cluster.get(node).manager().tell(new Down(stranger.address()));
     Awaitility.await()
         .atMost(Duration.ofMinutes(3))
         .until(() -> findings.get().stream().noneMatch(isSecond));

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.persistence.journal.Tagged;
@@ -119,7 +118,7 @@ class RestoredJournalTest {
   }
 
   @Test
-  void readModel_getsAllEventsOrAWarning_afterARestoreWithRetention(@TempDir Path folder)
+  void readModel_getsAllEventsOrFails_afterARestoreWithRetention(@TempDir Path folder)
       throws IOException {
     try (JournalNodes one = start(true)) {
       Entity entity = new Entity(one.system(1), "cart|0");
@@ -139,11 +138,8 @@ class RestoredJournalTest {
       Offset justBefore = handled.get(4).offset();
       Offset ofANightlyDump = handled.get(0).offset();
       assertThat(tagged(one.system(1), justBefore)).map(EventEnvelope::event).containsExactly(6);
-      // A false warning about the first query would suppress this one.
-      var warning = LoggingTestKit.warn("the events of 'cart|0' up to 4 are deleted");
-      assertThat(warning.expect(one.system(1), () -> tagged(one.system(1), ofANightlyDump)))
-          .map(EventEnvelope::event)
-          .containsExactly(5, 6);
+      assertThatThrownBy(() -> tagged(one.system(1), ofANightlyDump))
+          .hasStackTraceContaining("the events of 'cart|0' up to 4 are deleted");
     }
   }
 

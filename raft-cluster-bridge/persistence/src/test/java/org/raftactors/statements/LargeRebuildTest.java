@@ -106,6 +106,8 @@ class LargeRebuildTest {
               "n1",
               "raft-actors.node.initial-nodes",
               List.of("n1@127.0.0.1:" + arguments[1]),
+              "raft-actors.node.form-cluster",
+              "on",
               "raft-actors.node.partitions",
               2,
               "raft-actors.node.bootstrap",

@@ -46,6 +46,7 @@ public final class Preconditions {
     if (NodeEnvironment.of(system).stores() == NodeEnvironment.real().stores()) {
       checkPlugins(system.settings().config(), doubts);
     }
+    HostCluster.checkForming(system.settings().config());
     HostCluster.checkRole(system.settings().config());
     HostCluster.warnings(system.settings().config()).forEach(LOG::warn);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");

@@ -72,6 +72,10 @@ final class ServerProcess {
     List<String> command = new ArrayList<>();
     command.add(JAVA.toString());
     command.addAll(compilation());
+    if (!program.getPackageName().endsWith(".journal")) {
+      // This class path can have Cluster Sharding, which only the journal's workload uses.
+      command.add("-Draft-actors.node.form-cluster=on");
+    }
     command.addAll(jvm);
     command.addAll(List.of("-cp", classPath(), program.getName()));
     command.addAll(arguments);

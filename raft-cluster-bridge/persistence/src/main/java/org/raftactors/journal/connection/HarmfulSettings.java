@@ -1,7 +1,6 @@
 package org.raftactors.journal.connection;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,6 @@ final class HarmfulSettings {
 
   private static final String JOURNAL = JournalSettings.PATH + ".journal.";
   private static final String MAILBOX = "pekko.actor.deployment.\"/recoveryPermitter\".mailbox";
-  private static final String ARCHIVE = "raft-actors.log-archive";
   private static final int MANY = 1_000_000;
   private static final String COUNTS_THE_WAIT =
       "It also counts the time in which a recovery waits for its turn, so a start of many entities"
@@ -41,7 +39,7 @@ final class HarmfulSettings {
         config.getBoolean(JOURNAL + "write-response-global-order"),
         JOURNAL + "write-response-global-order",
         "One partition in an election holds up the answers of all partitions. Set it to off");
-    TestPlugins.advice(config).ifPresentOrElse(found.warnings::add, found::checkDefaultPlugins);
+    TestPlugins.advice(config).ifPresent(found.warnings::add);
     found.checkMessages();
     found.warnings.addAll(Leftovers.in(config));
     return found.warnings;
@@ -74,45 +72,6 @@ final class HarmfulSettings {
         mailbox,
         "The library's actors get that mailbox, too, and lose messages under load. Remove the"
             + " setting, and give your own actors a bounded MailboxSelector");
-  }
-
-  // A line for the old plugins that is left after the include overrides the include.
-  private void checkDefaultPlugins() {
-    String journal = "pekko.persistence.journal.plugin";
-    String store = "pekko.persistence.snapshot-store.plugin";
-    boolean hasStore =
-        !List.of("", "pekko.persistence.no-snapshot-store").contains(config.getString(store));
-    warnIf(
-        hasStore && isReplicated(config, journal) && !isReplicated(config, store),
-        store,
-        "An entity that misses its snapshot in that store recovers without its deleted events, and"
-            + " nothing fails. A restore of the journal does not undo those snapshots, so entities"
-            + " keep their state from before the restore. Remove the setting, so that the include"
-            + " chooses the snapshot store");
-    warnIf(
-        isReplicated(config, store) && !isReplicated(config, journal),
-        journal,
-        "Only the snapshots are replicated, and the events go to that plugin. Remove the setting,"
-            + " so that the include chooses the journal");
-  }
-
-  /**
-   * Refuses the local snapshot store as the default beside a log archive, whose restore it undoes.
-   */
-  static void refuseLocalSnapshotsWithArchive(Config config) {
-    String store = "pekko.persistence.snapshot-store.plugin";
-    String local = "pekko.persistence.snapshot-store.local";
-    if (config.getString(store).equals(local)
-        && isReplicated(config, "pekko.persistence.journal.plugin")
-        && TestPlugins.advice(config).isEmpty()
-        && !(config.getString(ARCHIVE + ".directory") + config.getString(ARCHIVE + ".store"))
-            .isBlank()) {
-      throw new ConfigException.BadValue(
-          config.getValue(store).origin(),
-          store,
-          "is %1$s, but entities would keep those snapshots after a restore from %2$s, so remove the setting, and let only the actors of other journals choose that plugin, with withSnapshotPluginId(\"%1$s\")"
-              .formatted(local, ARCHIVE));
-    }
   }
 
   static boolean isReplicated(Config config, String setting) {

@@ -54,9 +54,7 @@ public record JournalSettings(
     String remedy = "To change the mode, import the journal into a new cluster";
     boolean isOfOtherMode = !isClient && kind.equals("journal" + other);
     require(!isOfOtherMode, config, "mode", rule.formatted(other, kind, remedy));
-    if (!isClient) {
-      HarmfulSettings.refuseLocalSnapshotsWithArchive(config);
-    }
+    Leftovers.refuse(config);
     return new JournalSettings(
         isClient,
         (isClient ? ofNodes : mode).equals("beside"),

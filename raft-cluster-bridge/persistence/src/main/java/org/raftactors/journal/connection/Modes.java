@@ -86,6 +86,7 @@ public final class Modes {
   }
 
   private static RaftApplication<Command, Query, Answer> application(ActorSystem<?> system) {
+    Leftovers.refuseNewJournal(system.settings().config());
     return RaftApplication.of(
         JournalMachine.CODECS, StateStore.get(system).factory(Sweepers.of(system).machine()));
   }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -21,14 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if members of one Pekko cluster may each have begun a journal of their own. That happens if
- * each member lists only itself as an initial node. Such nodes never talk to each other, so no node
- * could refuse the mistake.
+ * Finds members of one Pekko cluster that have each begun a journal. That happens if a member lists
+ * only itself as an initial node. Such nodes never talk to each other, so no node could refuse the
+ * mistake.
+ *
+ * <p>The role of nodes proves nothing, since a member may be joining the journal. So each initial
+ * node has an actor under a known name. A node that has begun its journal alone ends if it finds
+ * that actor in an older member which is none of its nodes. It only reports any other stranger.
  */
 final class SecondJournals {
 
   private static final Logger LOG = LoggerFactory.getLogger(SecondJournals.class);
   private static final String INITIAL_NODES = "raft-actors.node.initial-nodes";
+  private static final String WATCHER = "raft-journal-members";
   private static final String ROLE = "raft-node";
 
   /** A node that joins is usually known after this time. */
@@ -39,8 +45,7 @@ final class SecondJournals {
   /** Watches the members, if this node has begun its cluster alone. The node must have started. */
   static void watch(ActorSystem<?> system, RaftNode node) {
     Config config = system.settings().config();
-    if (config.getList(INITIAL_NODES).size() != 1
-        || config.getBoolean("raft-actors.node.join")
+    if (config.getBoolean("raft-actors.node.join")
         || !config.getString("pekko.actor.provider").equals("cluster")) {
       return;
     }
@@ -57,24 +62,42 @@ final class SecondJournals {
                   }
                   return Behaviors.same();
                 }),
-            "raft-journal-members",
+            WATCHER,
             Props.empty());
-    cluster.subscriptions().tell(Subscribe.create(watcher, MemberUp.class));
+    if (config.getList(INITIAL_NODES).size() == 1) {
+      cluster.subscriptions().tell(Subscribe.create(watcher, MemberUp.class));
+    }
   }
 
   private static void check(
       ActorSystem<?> system, RaftNode node, Member member, List<ClusterNode> nodes) {
     if (isStranger(member, nodes)) {
       checkAgainLater(system, node, member);
-      LOG.warn(
-          "The member {} has the role {}, but is not a node of this process's journal. Unless it is"
-              + " just joining or has a new address, it keeps a second journal, and entities that"
-              + " move between the members recover as new. In that case, stop that member now. {}"
-              + " must list all first nodes on each of them, and not only the node itself.",
-          member.address(),
-          ROLE,
-          INITIAL_NODES);
+      endIfItHasAJournal(system, node, member);
     }
+  }
+
+  private static void endIfItHasAJournal(ActorSystem<?> system, RaftNode node, Member member) {
+    Member self = Cluster.get(system).selfMember();
+    if (!member.isOlderThan(self)) {
+      return;
+    }
+    var watcher = system.classicSystem().actorSelection(member.address() + "/system/" + WATCHER);
+    var unused = watcher.resolveOne(PAUSE).thenRun(() -> end(system, node, member));
+  }
+
+  private static void end(ActorSystem<?> system, RaftNode node, Member older) {
+    LOG.error(
+        "This node stops, because it has begun a journal of its own, and the member {} has another"
+            + " journal. Entities that move between them would recover as new. List all first nodes"
+            + " in {} on each of them, or let this node join with an empty directory.",
+        older.address(),
+        INITIAL_NODES);
+    var unused =
+        system.settings().config().getBoolean("raft-actors.node.terminate-when-refused")
+            ? CoordinatedShutdown.get(system)
+                .runAll(CoordinatedShutdown.incompatibleConfigurationDetectedReason())
+            : node.stop();
   }
 
   private static boolean isStranger(Member member, List<ClusterNode> nodes) {
@@ -94,6 +117,7 @@ final class SecondJournals {
             return;
           } else if (failure == null) {
             problems.show(member.uniqueAddress(), problemOf(member));
+            endIfItHasAJournal(system, node, member);
           }
           checkAgainLater(system, node, member);
         };

@@ -40,13 +40,11 @@ final class Sweepers implements Extension {
 
   private final ActorSystem<?> system;
   private final JournalMachine machine = new JournalMachine();
-  private final RetentionWarning retentionWarning;
   private final Set<Integer> touchedSlices = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   private Sweepers(ActorSystem<?> system) {
     this.system = system;
-    this.retentionWarning = new RetentionWarning(JournalSetup.of(system));
   }
 
   static Sweepers of(ActorSystem<?> system) {
@@ -69,7 +67,7 @@ final class Sweepers implements Extension {
 
       @Override
       public Answer query(Query query, DiskState state) {
-        return machine.query(query, state, retentionWarning);
+        return machine.query(query, state);
       }
     };
   }

@@ -21,7 +21,7 @@ public enum Index {
     this.code = code;
   }
 
-  boolean isOfEvents() {
+  public boolean isOfEvents() {
     return this == EVENTS_BY_TAG || this == EVENTS_BY_TYPE;
   }
 

@@ -68,7 +68,7 @@ final class IndexRows {
     return new Answer.Clock(clock, changed);
   }
 
-  static Answer page(Query.ReadPage query, DiskState state, JournalMachine.Observer observer) {
+  static Answer page(Query.ReadPage query, DiskState state, JournalMachine.Observer unused) {
     int limit = Math.min(query.limit(), MOST_IN_A_PAGE.get());
     long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES.get());
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();
@@ -76,24 +76,23 @@ final class IndexRows {
     List<Stored> changes = new ArrayList<>();
     Map<String, Long> hiddenTo = new HashMap<>();
     Set<String> entities = new HashSet<>();
+    boolean ofEvents = query.index().isOfEvents();
     long bytes = 0;
     for (var entry : lowest.entrySet()) {
       long offset = entry.getKey();
       Pointer pointer = entry.getValue();
       Rows rows = rows(state, Stamps.sliceOf(offset));
-      if (query.index().isOfEvents()) {
+      if (ofEvents) {
         String id = pointer.id;
         if (pointer.number
             <= hiddenTo.computeIfAbsent(id, any -> Hidden.of(id, rows).lastEvent())) {
           continue;
-        } else if (entities.add(id)
-            && pointer.number > 1
-            && pointer.number == EventRows.deletedTo(id, rows) + 1
-            && pointer.number <= SnapshotRows.newestNumber(id, rows)) {
-          observer.overtaken(query, id, pointer.number - 1);
         }
       }
       Stored change = follow(query.index(), pointer, rows);
+      if (ofEvents && entities.add(pointer.id) && isOvertaken(pointer, rows)) {
+        change = change.afterDeleted();
+      }
       bytes += change.size();
       if (bytes > maxBytes && !(changes.isEmpty() && query.atLeastOne())) {
         return new Answer.Page(changes, offset - 1, true);
@@ -105,6 +104,14 @@ final class IndexRows {
     }
     long completeTo = Math.min(query.toOffset(), Stamps.lastOffset(Stamps.clock(state)));
     return new Answer.Page(changes, completeTo, false);
+  }
+
+  /** Tells whether an entity's retention has reached an event. An erasure is no retention. */
+  private static boolean isOvertaken(Pointer event, Rows rows) {
+    return event.number > 1
+        && event.number == EventRows.deletedTo(event.id, rows) + 1
+        && event.number < SnapshotRows.newestNumber(event.id, rows)
+        && event.number != Erasure.of(event.id, rows).highest() + 1;
   }
 
   // Once the page has enough candidates, a slice is read only while it displaces any of them.

@@ -13,7 +13,8 @@ import org.raftactors.Codec;
  * @param number the sequence number or the revision
  * @param stamp its place among the changes of its slice
  * @param writeId names the command that stored it
- * @param deleted true for the deletion of a durable state
+ * @param deleted true for the deletion of a durable state. An event has it only in a page of a
+ *     query, if the events before it are deleted and a later snapshot covers it
  * @param change its time, tags and bytes
  */
 public record Stored(
@@ -30,6 +31,10 @@ public record Stored(
   /** Estimates its bytes in an answer. */
   public int size() {
     return 48 + 3 * id.length() + change.size();
+  }
+
+  Stored afterDeleted() {
+    return new Stored(id, number, stamp, writeId, true, change);
   }
 
   static Out write(Out out, Stored stored) {

@@ -13,7 +13,7 @@ import org.raftactors.journal.machine.Stored;
 /**
  * Reads the events of one entity by their numbers. A live query reads again whenever the poll finds
  * a change in the entity's slice. It reads only on request, so it buffers nothing, and it depends
- * on no other partition.
+ * on no other partition. Only the first read from the beginning may pass deleted events.
  */
 public final class EntityCursor extends Cursor {
 
@@ -28,6 +28,7 @@ public final class EntityCursor extends Cursor {
   private @Nullable Watch watch;
   private boolean isReading;
   private boolean hasMore = true;
+  private boolean hasPlace;
   private long seenStamp;
 
   /** Takes inclusive bounds. A query that is not live ends at the entity's highest number. */
@@ -36,6 +37,7 @@ public final class EntityCursor extends Cursor {
     super(poll, sliceOf(id), receiver);
     this.id = id;
     this.next = Math.max(1, from);
+    this.hasPlace = from > 1;
     this.to = to;
     this.isLive = isLive;
   }
@@ -74,7 +76,11 @@ public final class EntityCursor extends Cursor {
     isReading = false;
     if (!(answer instanceof Answer.Events page)) {
       return;
+    } else if (hasPlace && page.deletedTo() >= next && !poll.skipsDeleted) {
+      fail(RetentionCheck.gap(id, page.deletedTo()));
+      return;
     }
+    hasPlace = true;
     List<Stored> batch = firstBatchOf(page.events());
     boolean isCut = batch.size() < page.events().size();
     limit = isCut ? batch.size() : Math.min(MOST_EVENTS.get(), Math.max(limit, 2 * batch.size()));

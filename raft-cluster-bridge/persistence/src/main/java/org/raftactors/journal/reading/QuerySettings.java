@@ -10,8 +10,10 @@ import org.raftactors.journal.connection.JournalSettings;
  * @param pollInterval the time between two rounds of the poll
  * @param idlePollInterval that time after a long time without writes
  * @param bufferBytes the size of all changes that have been read and not emitted
+ * @param skipsDeleted false if a query fails at deleted events that it has not read
  */
-public record QuerySettings(Duration pollInterval, Duration idlePollInterval, long bufferBytes) {
+public record QuerySettings(
+    Duration pollInterval, Duration idlePollInterval, long bufferBytes, boolean skipsDeleted) {
 
   private static final String PATH = JournalSettings.PATH + ".query.";
 
@@ -25,7 +27,7 @@ public record QuerySettings(Duration pollInterval, Duration idlePollInterval, lo
         isWithin(idle, poll), config, "query.idle-poll-interval", "from poll-interval to 1m");
     long bytes = config.getBytes(PATH + "buffer-size");
     JournalSettings.require(bytes >= 1 << 20, config, "query.buffer-size", "at least 1 MiB");
-    return new QuerySettings(poll, idle, bytes);
+    return new QuerySettings(poll, idle, bytes, config.getBoolean(PATH + "skip-deleted-events"));
   }
 
   private static boolean isWithin(Duration value, Duration least) {

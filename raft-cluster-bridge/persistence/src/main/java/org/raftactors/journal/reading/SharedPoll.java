@@ -31,6 +31,7 @@ public final class SharedPoll {
   private static final StepBound BATCH_BYTES =
       new StepBound("bytes in a batch of a query", 64 << 10, 1);
 
+  final boolean skipsDeleted;
   private final Port port;
   private final long roomForPages;
   private final Rounds rounds;
@@ -44,6 +45,7 @@ public final class SharedPoll {
   /** Makes a poll, which sends nothing while no cursor is open. */
   public SharedPoll(Port port, QuerySettings settings) {
     this.port = port;
+    this.skipsDeleted = settings.skipsDeleted();
     this.freeForBatches = settings.bufferBytes() / 4;
     this.roomForPages = settings.bufferBytes() - freeForBatches;
     this.rounds = new Rounds(port, settings, this::round);

@@ -2,6 +2,7 @@ package org.raftactors.journal.reading;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.journal.machine.Stamps;
 import org.raftactors.journal.machine.Stored;
 
@@ -29,6 +30,7 @@ public final class SlicesCursor extends Cursor {
   private long end = Long.MAX_VALUE;
   private boolean hasBegun;
   private final OffsetCheck check;
+  private Optional<RetentionCheck> retention = Optional.empty();
 
   /** Takes the offset after which the query begins; zero is the beginning of the journal. */
   public SlicesCursor(
@@ -64,7 +66,13 @@ public final class SlicesCursor extends Cursor {
     }
     groups.forEach(group -> group.fill(end));
     if (isRequested()) {
-      emit(takeBatch());
+      List<Stored> batch = takeBatch();
+      var gap = retention.flatMap(ofEvents -> ofEvents.gapIn(batch));
+      if (gap.isPresent()) {
+        fail(gap.get());
+        return;
+      }
+      emit(batch);
       groups.forEach(group -> group.fill(end));
     }
     long covered = covered();
@@ -108,6 +116,9 @@ public final class SlicesCursor extends Cursor {
     }
     if (isKnown && extent != Extent.LIVE) {
       end = Stamps.lastOffset(highestClock());
+    }
+    if (isKnown && selection.index().isOfEvents() && !poll.skipsDeleted) {
+      retention = Optional.of(new RetentionCheck(position, Stamps.lastOffset(highestClock())));
     }
     hasBegun = isKnown;
     return hasBegun;

@@ -63,9 +63,7 @@ class SettingsTest {
     "~.snapshot.circuit-breaker.call-timeout, 20s",
     "~.journal.circuit-breaker.max-failures, 10",
     "~.snapshot.circuit-breaker.max-failures, 5",
-    "~.journal.write-response-global-order, on",
-    "pekko.persistence.snapshot-store.plugin, pekko.persistence.snapshot-store.local",
-    "pekko.persistence.journal.plugin, jdbc-journal"
+    "~.journal.write-response-global-order, on"
   })
   void defaultOfPekko_getsAWarning(String setting, String value) {
     String path = setting.replace("~", JournalSettings.PATH);
@@ -103,35 +101,41 @@ class SettingsTest {
         .hasMessageContainingAll(path, "is " + value + ", but must be " + rule);
   }
 
-  @Test
-  void localSnapshots_areRefused_whenTheJournalHasALogArchive() {
-    String store = "pekko.persistence.snapshot-store.plugin";
-    String local = store + " = pekko.persistence.snapshot-store.local\n";
-    String archive = "raft-actors.log-archive.directory = log\n";
-    String otherJournal = "pekko.persistence.journal.plugin = jdbc-journal";
+  @ParameterizedTest
+  @CsvSource({
+    "raft-persistence.conf, snapshot-store.plugin, pekko.persistence.snapshot-store.local",
+    "raft-persistence-client.conf, snapshot-store.plugin, jdbc-snapshot-store",
+    "raft-persistence.conf, journal.plugin, jdbc-journal"
+  })
+  void leftoverDefaultPlugin_isRefused(String file, String setting, String plugin) {
+    String path = "pekko.persistence." + setting;
 
-    assertThatThrownBy(() -> JournalSettings.read(load(NODE, local + archive)))
+    assertThatThrownBy(() -> JournalSettings.read(load(file, path + " = " + plugin)))
         .isInstanceOf(ConfigException.BadValue.class)
-        .hasMessageContainingAll(store, "after a restore", "withSnapshotPluginId");
-    assertThat(warnings(load(NODE, local))).singleElement().asString().contains("does not undo");
-    assertThat(warnings(load(NODE, archive))).isEmpty();
-    assertThat(warnings(load(NODE, local + archive + otherJournal))).isEmpty();
+        .hasMessageContainingAll(path, plugin, "wrong state", "Remove");
   }
 
   @Test
-  void leftoversOfTheOldJournal_getWarnings_untilTheAdviceIsFollowed() {
+  void adaptersOfTheOldJournal_areRefused_untilTheyAreCopied() {
     String old = "jdbc-journal.event-adapter-bindings { \"shop.Event\" = tagging }\n";
+    String copied = old.replace("jdbc-journal", RaftPersistence.JOURNAL);
+
+    assertThatThrownBy(() -> JournalSettings.read(load(NODE, old)))
+        .hasMessageContainingAll("jdbc-journal.event-adapter-bindings", "shop.Event", "Copy");
+    assertThat(warnings(load(NODE, old + copied))).isEmpty();
+  }
+
+  @Test
+  void idsOfTheOldJournal_getWarnings_untilTheyAreRedirected() {
     String readJournal = "jdbc-read-journal = ${raft-actors.persistence.replicated.query}";
     String store = "jdbc-durable-state-store = ${raft-actors.persistence.replicated.state}";
-    Config config = load(NODE, old);
+    Config config = load(NODE, "");
 
     assertThat(HarmfulSettings.of(config, JournalSettings.read(config)))
         .satisfiesExactly(
-            text -> assertThat(text).contains("jdbc-journal.event-adapter-bindings", "shop.Event"),
             text -> assertThat(text).contains(readJournal),
             text -> assertThat(text).contains(store));
-    String copied = old.replace("jdbc-journal", RaftPersistence.JOURNAL);
-    assertThat(Leftovers.in(load(NODE, old + copied + readJournal + "\n" + store))).isEmpty();
+    assertThat(Leftovers.in(load(NODE, readJournal + "\n" + store))).isEmpty();
   }
 
   @Test

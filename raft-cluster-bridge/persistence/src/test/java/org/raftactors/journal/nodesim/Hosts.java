@@ -130,7 +130,9 @@ final class Hosts {
   private static Reads newReads(Caller at) {
     QuerySettings usual = QuerySettings.read(at.system().settings().config());
     int bytes = BUFFER_BYTES.get(at.process().random().nextInt(BUFFER_BYTES.size()));
-    var settings = new QuerySettings(usual.pollInterval(), usual.idlePollInterval(), bytes);
+    var settings =
+        new QuerySettings(
+            usual.pollInterval(), usual.idlePollInterval(), bytes, usual.skipsDeleted());
     Queries queries = new Queries(Connection.of(at.system()), settings);
     Persistence persistence = Persistence.get(at.system());
     var events = new EventQueries(queries, persistence.adaptersFor(RaftPersistence.JOURNAL));

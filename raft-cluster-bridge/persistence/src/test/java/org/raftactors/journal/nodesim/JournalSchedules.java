@@ -141,6 +141,8 @@ final class JournalSchedules {
         .forEach(each -> settings.put(each.getKey(), each.getValue().unwrapped()));
     // A simulated process gets its network only after its actor system has started.
     settings.put(JournalSettings.PATH + ".start-with-actor-system", false);
+    // The projections pause while entities delete, and must then get all remaining events.
+    settings.put(JournalSettings.PATH + ".query.skip-deleted-events", true);
     CopyingAdapter.addTo(settings);
     settings.put(MODE, "client");
     settings.put(MODE_OF_NODES, random.nextInt(6) == 0 ? "beside" : "alone");

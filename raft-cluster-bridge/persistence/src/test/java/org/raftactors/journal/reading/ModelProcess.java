@@ -40,7 +40,8 @@ final class ModelProcess implements Port {
     this.partitions = partitions;
     this.random = random;
     var settings =
-        new QuerySettings(Duration.ofMillis(INTERVAL_MILLIS), Duration.ofSeconds(1), bufferBytes);
+        new QuerySettings(
+            Duration.ofMillis(INTERVAL_MILLIS), Duration.ofSeconds(1), bufferBytes, true);
     this.poll = new SharedPoll(this, settings);
   }
 

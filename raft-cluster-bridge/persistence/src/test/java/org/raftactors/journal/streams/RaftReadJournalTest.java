@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,6 +44,7 @@ import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Index;
+import org.raftactors.journal.machine.Snapshot;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.reading.ModelPartitions;
@@ -164,6 +166,51 @@ class RaftReadJournalTest {
         .containsExactly("last");
     assertThatThrownBy(() -> get(journal.loadEnvelope(A, 2)))
         .hasMessageContaining("makes 3 events");
+  }
+
+  @Test
+  void consumerThatRetentionHasOvertaken_fails() throws Exception {
+    append(A, 1, "a1", "red");
+    Offset stored = all(journal.currentEventsByTag("red", START)).get(0).offset();
+    appendAndRetain(2, 6, 3);
+
+    for (Source<?, ?> query :
+        List.of(
+            journal.currentEventsByTag("red", stored),
+            journal.eventsBySlices("Cart", 0, 1023, stored).take(3),
+            journal.currentEventsByPersistenceId(A, 2, 9))) {
+      assertThatThrownBy(() -> all(query))
+          .hasMessageContainingAll(A, "up to 3", "skip-deleted-events = on");
+    }
+  }
+
+  @Test
+  void consumersThatAreNewOrHaveKeptUp_goOn() throws Exception {
+    append(A, 1, "a1", "red");
+    append(A, 2, "a2", "red");
+    appendAndRetain(3, 5, 2);
+
+    assertThat(events(journal.currentEventsByTag("red", START))).containsExactly("a3", "a4", "a5");
+    assertThat(events(journal.currentEventsByPersistenceId(A, 1, 9))).hasSize(3);
+    assertThat(events(journal.currentEventsByPersistenceId(A, 3, 9))).hasSize(3);
+
+    var live = pulled(journal.eventsByTag("red", START).map(EventEnvelope::event));
+    assertThat(List.of(next(live), next(live), next(live))).containsExactly("a3", "a4", "a5");
+    appendAndRetain(6, 8, 5);
+    assertThat(next(live)).isEqualTo("a6");
+  }
+
+  @Test
+  void runningConsumer_fails_whenRetentionOvertakesIt() throws Exception {
+    append(A, 1, "a1", "red");
+    var byTag = pulled(journal.eventsByTag("red", START));
+    var byId = pulled(journal.eventsByPersistenceId(A, 0, 9));
+    assertThat(List.of(next(byTag), next(byId))).allMatch(each -> each.sequenceNr() == 1);
+
+    appendAndRetain(2, 6, 3);
+
+    assertThatThrownBy(() -> next(byTag)).hasMessageContaining("up to 3");
+    assertThatThrownBy(() -> next(byId)).hasMessageContaining("up to 3");
   }
 
   @Test
@@ -311,6 +358,19 @@ class RaftReadJournalTest {
     write(
         new Command.Append(
             id, UUID.randomUUID(), number - 1, number, List.of(change(id, number, event, tags))));
+  }
+
+  /** Stores events of A, a snapshot after them and a deletion, while no query can read. */
+  private void appendAndRetain(long first, long last, long deletedTo) {
+    List<Change> events =
+        LongStream.rangeClosed(first, last).mapToObj(n -> change(A, n, "a" + n, "red")).toList();
+    var snapshot = new Snapshot(last, 1, UUID.randomUUID(), 1);
+    List<Command> commands =
+        List.of(
+            new Command.Append(A, UUID.randomUUID(), first - 1, first, events),
+            new Command.PublishSnapshot(A, snapshot, ByteString.fromString("state")),
+            new Command.DeleteEvents(A, deletedTo));
+    cluster.change(all -> commands.forEach(each -> all.propose(each, all.newestMap())));
   }
 
   private Change change(String id, long number, String event, String... tags) {

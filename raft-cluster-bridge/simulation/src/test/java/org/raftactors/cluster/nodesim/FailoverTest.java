@@ -57,6 +57,7 @@ class FailoverTest {
   private void start(Map<String, Object> own) {
     Map<String, Object> settings = new TreeMap<>(own);
     settings.put("raft-actors.node.partitions", PARTITIONS);
+    settings.put("raft-actors.node.form-cluster", true);
     cluster = new CountingCluster(3, settings);
     victim = cluster.site.machines().get(2);
     survivors = cluster.site.machines().subList(0, 2);

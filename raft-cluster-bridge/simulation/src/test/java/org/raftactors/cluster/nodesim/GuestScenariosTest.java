@@ -314,12 +314,18 @@ class GuestScenariosTest {
   }
 
   @Test
-  void nodesThatFormAClusterBesideAResolver_saySo() {
+  void nodeThatWouldFormAClusterBesideAResolver_isRefused() {
     found(new Shape(1, 0, 1_000_000, Map.of("pekko.cluster.downing-provider-class", "a.Resolver")));
-    startAll();
+    Machine refused = site.machines().get(0);
+    refused.settings().put("raft-actors.node.terminate-when-refused", false);
 
-    assertThat(findings(site.machines().get(0))).contains("own-pekko-cluster");
-    assertThat(world.trace().lines()).anyMatch(line -> line.matches(".*WARN.*raft-guest.conf.*"));
+    refused.start();
+    world.runFor(Duration.ofSeconds(30));
+
+    assertThat(call(refused, at -> at.node().health()).problems())
+        .singleElement()
+        .asString()
+        .contains("the node was refused", "downing-provider-class", "raft-guest.conf");
   }
 
   @Test

@@ -56,7 +56,7 @@ class RaftNodeDowningTest {
       "pekko.cluster.split-brain-resolver { stable-after = 3s, down-all-when-unstable = off }";
 
   private static final String RESOLVER =
-      "pekko.cluster.downing-provider-class ="
+      "raft-actors.node.form-cluster = on, pekko.cluster.downing-provider-class ="
           + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider";
 
   @TempDir Path directory;

@@ -5,14 +5,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.raftactors.persistence.rocksdb.internal.JournalOperations;
 import org.raftactors.persistence.rocksdb.pekko.OneAnswer;
 import org.raftactors.persistence.rocksdb.pekko.PluginStart;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 
 /**
@@ -47,11 +46,7 @@ import scala.concurrent.Future;
  */
 public final class RocksDbJournal extends AsyncWriteJournal {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RocksDbJournal.class);
-
   private final Supplier<JournalOperations> store;
-
-  private boolean warned;
 
   /**
    * Called by Pekko.
@@ -77,18 +72,18 @@ public final class RocksDbJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    if (!warned && movesBetweenNodes(sender().path())) {
-      warned = true;
-      LOG.warn(
-          "{} is an actor that may move to another node. This journal is local to its node: there"
-              + " the actor begins empty.",
-          sender().path());
+    if (movesBetweenNodes(sender().path())) {
+      String text =
+          "%s cannot use the local journal, because it may move to another machine, and would begin"
+              + " empty there. Use the replicated journal of raft-cluster-persistence, which also"
+              + " runs on one node, and copy the events there with JournalImport";
+      return Futures.failed(new IllegalStateException(text.formatted(sender().path())));
     }
     return store.get().highestSequenceNr(persistenceId);
   }
 
   /** Tells whether an actor is an entity of Cluster Sharding or a typed cluster singleton. */
-  static boolean movesBetweenNodes(ActorPath path) {
+  private static boolean movesBetweenNodes(ActorPath path) {
     String text = path.toStringWithoutAddress();
     return text.startsWith("/system/sharding/") || text.startsWith("/system/singletonManager");
   }

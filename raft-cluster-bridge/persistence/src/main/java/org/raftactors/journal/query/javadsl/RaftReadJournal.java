@@ -44,10 +44,13 @@ import org.raftactors.journal.streams.EventQueries;
  * offset may come from a query over other slices, or from before a restore. An envelope's timestamp
  * is the time of the partition's log.
  *
- * <p>A query never emits an event that was deleted before the query began, and may skip an event
- * that is deleted later. If an event adapter makes no event of a stored event, nothing is emitted
- * for it. {@code loadEnvelope} fails unless the adapter makes exactly one event. Calls that return
- * a single value fail after {@code raft-actors.persistence.replicated.deadline}.
+ * <p>A query never emits an event that was deleted before the query began, and may miss an event
+ * that is deleted later. A query that does not read from the beginning, or has read already, fails
+ * if it finds that it has missed such events, unless {@code skip-deleted-events} is on. Queries by
+ * tag and by slices find that only while the entity keeps events that a snapshot covers. If an
+ * event adapter makes no event of a stored event, nothing is emitted for it. {@code loadEnvelope}
+ * fails unless the adapter makes exactly one event. Calls that return a single value fail after
+ * {@code raft-actors.persistence.replicated.deadline}.
  *
  * <p>No partition sleeps while a live query reads it. There are no paged queries of persistence
  * ids.

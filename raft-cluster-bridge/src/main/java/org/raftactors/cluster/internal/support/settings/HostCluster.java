@@ -15,10 +15,10 @@ import org.raftactors.internal.support.settings.SettingsReader;
  *
  * <p>With {@code raft-node.conf} and seed nodes, a node joins the seed nodes like a guest, and logs
  * a warning. With {@code raft-node.conf} and a resolver, roles, Cluster Bootstrap or Cluster
- * Sharding, but without seed nodes, it forms a Pekko cluster with the other nodes, and warns. A
- * guest refuses to start without the role that the resolver counts, and warns if the resolver does
- * not count that role. Pekko's check at a join compares the resolver's provider and strategy, but
- * not its role.
+ * Sharding, but without seed nodes, it refuses to start unless the application has set {@code
+ * form-cluster}. A guest refuses to start without the role that the resolver counts, and warns if
+ * the resolver does not count that role. Pekko's check at a join compares the resolver's provider
+ * and strategy, but not its role.
  */
 public final class HostCluster {
 
@@ -116,6 +116,21 @@ public final class HostCluster {
   }
 
   /**
+   * Refuses to form a Pekko cluster if the application seems to have its own, and has not asked for
+   * that. Pekko ignores a later join, so the application would run in two Pekko clusters.
+   *
+   * @throws IllegalArgumentException naming the signs and both remedies
+   */
+  public static void checkForming(Config config) {
+    List<String> signs = signsOfAnotherCluster(config);
+    if (!signs.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the Raft nodes would form a Pekko cluster of their own, although %s. Pekko ignores a later join, so singletons and shards could run twice. If the application forms a Pekko cluster, include raft-guest.conf instead of raft-node.conf, or with Spring set %2$s.%3$s = off. If the nodes are meant to form it, set %2$s.%3$s = on in your own configuration"
+              .formatted(String.join(" and ", signs), NodeSettings.PATH, FORM));
+    }
+  }
+
+  /**
    * Refuses a node that the split brain resolver would not count as a node.
    *
    * @throws IllegalArgumentException naming the settings and the rule
@@ -134,12 +149,6 @@ public final class HostCluster {
   /** Lists what a node should say about its Pekko cluster when it starts. */
   public static List<String> warnings(Config config) {
     List<String> warnings = new ArrayList<>();
-    List<String> signs = signsOfAnotherCluster(config);
-    if (!signs.isEmpty()) {
-      warnings.add(
-          "The Raft nodes form a Pekko cluster of their own, although %s. Pekko ignores a later join, so singletons and shards may run twice. %s"
-              .formatted(String.join(" and ", signs), REMEDY));
-    }
     if (isFormedByNodes(config)) {
       return warnings;
     }

@@ -109,15 +109,14 @@ class HostClusterTest {
         "pekko.management.cluster.bootstrap.new-cluster-enabled = on",
         "pekko.cluster.sharding.number-of-shards = 10"
       })
-  void signOfAnotherCluster_isAWarning_unlessFormingIsAskedFor(String sign) {
-    assertThat(HostCluster.isFormedByNodes(config(NODE, sign))).isTrue();
-    assertThat(HostCluster.warnings(config(NODE, sign)))
-        .singleElement()
-        .asString()
-        .contains("may run twice", "raft-guest.conf");
-    assertThat(HostCluster.warnings(config(NODE, sign, "raft-actors.node.form-cluster = on")))
-        .isEmpty();
-    assertThat(HostCluster.warnings(config(GUEST, sign))).isEmpty();
+  void signOfAnotherCluster_isRefused_unlessFormingIsAskedFor(String sign) {
+    assertThatThrownBy(() -> HostCluster.checkForming(config(NODE, sign)))
+        .hasMessageContainingAll("could run twice", "raft-guest.conf", "form-cluster = on");
+    for (Config fine :
+        List.of(config(NODE, sign, "raft-actors.node.form-cluster = on"), config(GUEST, sign))) {
+      assertThatCode(() -> HostCluster.checkForming(fine)).doesNotThrowAnyException();
+      assertThat(HostCluster.warnings(fine)).isEmpty();
+    }
   }
 
   @Test
