@@ -62,8 +62,10 @@ public interface ApplyContext {
    * After a wrong time got into the log all the same, it goes on a tenth slower until the clocks
    * have caught up.
    *
-   * <p>A partition with one voter has only one clock. If that clock jumps forward and stays there
-   * for 10 s, this time catches up with it in steps. Many commands can have the same timestamp.
+   * <p>If most clocks leap forward, as after a suspension of their machines, this time follows them
+   * once the leap has lasted for 65 s. Meanwhile, a command that may read it is rejected with
+   * {@link RejectCause#CLOCK_LEAPT}, so that no delay ends early. Many commands can have the same
+   * timestamp.
    *
    * @return in whole milliseconds
    */

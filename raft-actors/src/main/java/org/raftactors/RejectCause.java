@@ -342,6 +342,14 @@ public final class RejectCause {
           RejectReason.UNAVAILABLE,
           "The leader's disk does not complete its writes.");
 
+  /** Most clocks have leapt, or their machines were suspended, and the log time is not sure yet. */
+  public static final RejectCause CLOCK_LEAPT =
+      passing(
+          "clock-leapt",
+          RejectReason.UNAVAILABLE,
+          "The clocks of most voters have leapt forward, or their machines were suspended, so a"
+              + " deadline could come early. Retry after 65 s, or set wrong clocks right.");
+
   /**
    * The partition is being split, merged or removed, or the client's node has not yet learned the
    * result.

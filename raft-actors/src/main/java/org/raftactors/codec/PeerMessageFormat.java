@@ -46,6 +46,7 @@ final class PeerMessageFormat {
 
   private static final int STATELESS = 1;
   private static final int TABLES_FULL = 2;
+  private static final int CLOCK_LEAPT = 4;
   private static final int FLAGS_BYTES = 1 + Integer.BYTES;
   private static final String WHAT = "message between replicas";
 
@@ -148,7 +149,9 @@ final class PeerMessageFormat {
   }
 
   private static int flagsOf(HeartbeatAck ack) {
-    return (ack.stateless() ? STATELESS : 0) | (ack.tablesFull() ? TABLES_FULL : 0);
+    return (ack.stateless() ? STATELESS : 0)
+        | (ack.tablesFull() ? TABLES_FULL : 0)
+        | (ack.clockLeapt() ? CLOCK_LEAPT : 0);
   }
 
   private static long clockOf(RaftMessage message) {
@@ -319,7 +322,8 @@ final class PeerMessageFormat {
           ack.clockMillis(),
           ack.promiseNanos(),
           (flags & STATELESS) != 0,
-          (flags & TABLES_FULL) != 0);
+          (flags & TABLES_FULL) != 0,
+          (flags & CLOCK_LEAPT) != 0);
     }
     return whole;
   }

@@ -16,15 +16,17 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>A log that is behind its clocks, after a stop of the whole cluster, follows them at once. One
  * that is ahead of them goes on a little slower until they have caught up. Where a leader knows no
  * clock but its own, in a partition with one voter, it follows at once when it starts. Later it
- * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no
- * harm.
+ * follows a leap of more than a week only in steps, which limits the harm of a wrong date.
  *
  * <p>The time also follows the messages that other logs send, so that none arrives before it was
  * sent. It does so only up to two seconds beyond the majority's clock, because one partition with a
  * wrong time would otherwise fire the deadlines of all others.
  *
  * <p>A leap of all clocks would have a majority. So each process gives its replicas a {@code
- * SteadyClock} as their wall clock, which leaves out a leap until it has lasted.
+ * SteadyClock} as their wall clock, which leaves out a leap until it has lasted. If that leap was a
+ * suspension, the time is too early meanwhile, and whatever is counted from it would end early. So
+ * the followers tell of such a leap, and the leader knows when the time {@linkplain #mayLeap may be
+ * about to leap}.
  */
 final class LogClock {
 
@@ -35,6 +37,18 @@ final class LogClock {
 
   /** So far beyond what a majority says, the time follows a message. */
   private static final long MESSAGE_LEAD_MILLIS = 2_000;
+
+  /** The log time is not more exact than this, so a smaller leap is no reason to hold writes. */
+  private static final long SMALL_LEAP_MILLIS = 2_000;
+
+  /** Up to this length, a leap of the only clock is taken for a suspension. */
+  private static final long LONGEST_SUSPENSION_MILLIS = 7 * 86_400_000L;
+
+  /** So long after a resumption, an answer may still be one that was sent before the suspension. */
+  private static final long OLD_ANSWERS = 1_000 * MILLI;
+
+  /** So long counts the word of a replica that has fallen silent. Its leap is decided by then. */
+  private static final long WORD_LASTS = 65_000 * MILLI;
 
   private static final long SLOWER = ClockReport.SLOWER;
 
@@ -50,6 +64,10 @@ final class LogClock {
   /** The wall clock of one replica: what it showed when the monotonic time here was zero. */
   private static final class Reading {
     long zeroMillis;
+    long heardAt;
+
+    /** Whether that clock leaves out a leap; null if the replica has not told. */
+    @Nullable Boolean hasLeapt;
   }
 
   /** The progress of following an unconfirmed leap. */
@@ -68,6 +86,11 @@ final class LogClock {
   private boolean running;
 
   private @Nullable Reading own;
+
+  /** The leap that the clock here leaves out, or 0, and the time at which it was first seen. */
+  private long ownLeapMillis;
+
+  private long ownLeapSince;
 
   /** The newest time of sending among the messages since the last advance; 0 if there were none. */
   private long sentAt;
@@ -91,16 +114,33 @@ final class LogClock {
     reading.zeroMillis = wallClockMillis - now / MILLI;
   }
 
+  /** The clock here leaves out a leap of this length, which has not lasted yet. */
+  void leavesOut(long leapMillis, long now) {
+    ownLeapSince = hasLeapt() ? ownLeapSince : now;
+    ownLeapMillis = leapMillis > SMALL_LEAP_MILLIS ? leapMillis : 0;
+  }
+
+  boolean hasLeapt() {
+    return ownLeapMillis > 0;
+  }
+
   /** The time that the wall clock here shows, 0 if it was never read. */
   long wallClock(long now) {
     Reading reading = own;
     return reading == null ? 0 : reading.zeroMillis + now / MILLI;
   }
 
-  /** Another replica has told its wall clock; 0 if it does not know how to. */
-  void heard(ReplicaId replica, long clockMillis, long now) {
+  /**
+   * Another replica has told its wall clock; 0 if it does not know how to.
+   *
+   * @param hasLeapt whether that clock leaves out a leap; null for a vote, which does not tell
+   */
+  void heard(ReplicaId replica, long clockMillis, @Nullable Boolean hasLeapt, long now) {
     if (clockMillis != 0) {
-      others.computeIfAbsent(replica, r -> new Reading()).zeroMillis = clockMillis - now / MILLI;
+      Reading reading = others.computeIfAbsent(replica, r -> new Reading());
+      reading.zeroMillis = clockMillis - now / MILLI;
+      reading.heardAt = now;
+      reading.hasLeapt = hasLeapt;
     }
   }
 
@@ -143,7 +183,7 @@ final class LogClock {
     if (ahead >= 0) {
       pass(elapsed - elapsed / SLOWER);
       millis = Math.max(millis, wanted);
-    } else if (confirmed || !running || -ahead <= TOLERANCE_MILLIS) {
+    } else if (confirmed || !running || -ahead <= LONGEST_SUSPENSION_MILLIS) {
       millis = wanted;
       nanos = 0;
     } else {
@@ -157,6 +197,35 @@ final class LogClock {
     at = Math.max(at, now);
     running = true;
     return millis;
+  }
+
+  /**
+   * At a leader, right after {@link #advance}: tells whether the time would leap if the leaps that
+   * the clocks leave out turn out to last. The leap of a minority cannot cause that.
+   */
+  boolean mayLeap(Configuration configuration, long now) {
+    long latest =
+        majority(configuration) == Long.MIN_VALUE
+            ? latestZeroMillis(self, now)
+            : Quorum.highestReached(configuration, voter -> latestZeroMillis(voter, now));
+    return latest > millis - now / MILLI + SMALL_LEAP_MILLIS;
+  }
+
+  /** A replica that may have leapt without telling is assumed to show what this machine shows. */
+  private long latestZeroMillis(ReplicaId replica, long now) {
+    long ofThisMachine = zeroMillis(self) + ownLeapMillis;
+    Reading reading = others.get(replica);
+    if (reading == null) {
+      return replica.equals(self) ? ofThisMachine : Long.MIN_VALUE;
+    }
+    boolean isRecent = now - reading.heardAt < WORD_LASTS;
+    if (isRecent && Boolean.TRUE.equals(reading.hasLeapt)) {
+      return Long.MAX_VALUE;
+    }
+    boolean isUntold =
+        (isRecent && reading.hasLeapt == null)
+            || (hasLeapt() && reading.heardAt - ownLeapSince < OLD_ANSWERS);
+    return isUntold ? Math.max(reading.zeroMillis, ofThisMachine) : reading.zeroMillis;
   }
 
   /**

@@ -22,6 +22,10 @@ import org.raftactors.core.step.StepBound;
  * {@code ProposalIntake}.
  *
  * <p>A leader that records outcomes turns what gathered into a {@link Round} first.
+ *
+ * <p>While the log time {@linkplain LogClock#mayLeap may be about to leap}, a deadline that is
+ * counted from it would come early. A round shows which commands use that time, so only they are
+ * refused, with those behind them. Without rounds, all proposals are refused.
  */
 final class Proposals {
 
@@ -44,6 +48,9 @@ final class Proposals {
 
   /** Null unless the state machine evaluates proposals. */
   private @Nullable Rounds rounds;
+
+  /** True if the state machine is known to count nothing from the log time. */
+  boolean isTimeless;
 
   Proposals(ReplicaState state, ApplyPipeline applying) {
     this.state = state;
@@ -178,6 +185,11 @@ final class Proposals {
       return false;
     }
     long timestamp = state.nextTimestamp();
+    boolean timeMayLeap = !isTimeless && state.clock.mayLeap(state.configuration(), state.now());
+    if (timeMayLeap && rounds == null) {
+      refuseGathered(Refusal.CLOCK_LEAPT);
+      return false;
+    }
     long index = state.log.lastIndex();
     int count =
         rounds == null ? gathered.size() : Math.min(gathered.size(), Rounds.MOST_ENTRIES.get());
@@ -188,7 +200,8 @@ final class Proposals {
       entries.add(entry);
     }
     if (rounds != null) {
-      Round round = rounds.begin(entries, gathered, state.maxUncommittedBytes(), state.now());
+      Round round =
+          rounds.begin(entries, gathered, state.maxUncommittedBytes(), timeMayLeap, state.now());
       state.effect(new Effect.Evaluate(round));
       return false;
     }
@@ -201,7 +214,7 @@ final class Proposals {
     if (rounds == null || !rounds.isOpen(round)) {
       return false;
     } else if (records.isEmpty()) {
-      refuseGathered(state.refusalWithoutMachine());
+      refuseGathered(round.timeMayLeap() ? Refusal.CLOCK_LEAPT : state.refusalWithoutMachine());
       return false;
     }
     List<LogEntry> entries = new ArrayList<>(records.size());
@@ -213,6 +226,9 @@ final class Proposals {
     }
     appendGathered(entries, rounds.beganAt());
     gatheredSince = rounds.end(entries.size(), state.now());
+    if (round.timeMayLeap() && entries.size() < round.entries().size()) {
+      refuseGathered(Refusal.CLOCK_LEAPT);
+    }
     return true;
   }
 

@@ -143,6 +143,11 @@ public final class RaftCore {
     step(now, () -> replica.proposals.evaluate(evaluates));
   }
 
+  /** Says whether proposals are taken even while the log time may be about to leap. */
+  public void machineIsTimeless(boolean isTimeless) {
+    replica.proposals.isTimeless = isTimeless;
+  }
+
   public boolean evaluatesProposals() {
     return replica.proposals.evaluates();
   }
@@ -677,6 +682,21 @@ public final class RaftCore {
   public long logTimeMillis(long now) {
     state.beginStep(now);
     return state.nextTimestamp();
+  }
+
+  /** Tells a leader whether the log time may be about to leap. */
+  public boolean timeMayLeap(long now) {
+    var unused = logTimeMillis(now);
+    return state.clock.mayLeap(state.configuration(), now);
+  }
+
+  /**
+   * Tells the wall clock with and without a leap that has not lasted yet. A machine can be
+   * suspended at any moment, so this precedes each input.
+   */
+  public void readClocks(long now, long steadyMillis, long wallClockMillis) {
+    state.clock.read(now, steadyMillis);
+    state.clock.leavesOut(wallClockMillis - steadyMillis, now);
   }
 
   /** {@return the highest index known to be committed} */

@@ -17,6 +17,9 @@ public enum Refusal {
   STORAGE_STALLED,
   /** The disk has filled up while the proposal waited for its batch. */
   NO_SPACE,
+  /** The log time may be about to leap, so nothing may be counted from it. */
+  CLOCK_LEAPT,
+
   /** The request names another generation than the log, or the partition is sealed. */
   FENCED,
   /** The replica stops. */

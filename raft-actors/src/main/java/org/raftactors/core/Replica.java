@@ -117,7 +117,7 @@ final class Replica {
     if (message instanceof VoteRequest request) {
       elections.onVoteRequest(from, request);
     } else if (message instanceof VoteResponse response) {
-      state.clock.heard(from, response.clockMillis(), state.now());
+      state.clock.heard(from, response.clockMillis(), null, state.now());
       elections.onVoteResponse(from, response);
       if (replication != null && !response.granted()) {
         transfers.declined(from, replication, !proposals.hasGathered());
@@ -196,7 +196,7 @@ final class Replica {
     } else if (message instanceof AppendRejected rejected) {
       leading.onRejected(from, rejected);
     } else if (message instanceof HeartbeatAck ack) {
-      state.clock.heard(from, ack.clockMillis(), state.now());
+      state.clock.heard(from, ack.clockMillis(), ack.clockLeapt(), state.now());
       leading.onHeartbeatAck(from, ack.round(), ack.stateless());
       leading.lease.acknowledged(from, ack);
       reconfiguration.heard(from, leading);

@@ -371,7 +371,13 @@ final class ReplicaState {
   private RaftMessage withClock(RaftMessage message) {
     if (message instanceof HeartbeatAck ack) {
       return new HeartbeatAck(
-          ack.term(), ack.round(), clock.wallClock(now), ack.promiseNanos(), ack.stateless());
+          ack.term(),
+          ack.round(),
+          clock.wallClock(now),
+          ack.promiseNanos(),
+          ack.stateless(),
+          false,
+          clock.hasLeapt());
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       return new VoteResponse(vote.term(), true, clock.wallClock(now));
     }

@@ -14,10 +14,13 @@ import org.raftactors.core.log.LogEntry;
  *     its decoded command
  * @param admittedAt the monotonic time at which the leader has taken each proposal
  * @param mostBytes the room for uncommitted entries. The round ends with the record that fills it
+ * @param timeMayLeap if true, the round ends before the first request that uses its time, and the
+ *     remaining requests are refused
  */
 @InternalApi
 public record Round(
     List<LogEntry> entries,
     List<@Nullable Object> waiters,
     List<Long> admittedAt,
-    long mostBytes) {}
+    long mostBytes,
+    boolean timeMayLeap) {}

@@ -37,14 +37,24 @@ final class Rounds {
     return round == open;
   }
 
-  Round begin(List<LogEntry> entries, List<Proposal> gathered, long mostBytes, long now) {
+  Round begin(
+      List<LogEntry> entries,
+      List<Proposal> gathered,
+      long mostBytes,
+      boolean timeMayLeap,
+      long now) {
     List<@Nullable Object> waiters = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       waiters.add(i < offeredBefore ? null : gathered.get(i).waiter());
     }
     beganAt = now;
     open =
-        new Round(entries, waiters, admittedAt.stream().limit(entries.size()).toList(), mostBytes);
+        new Round(
+            entries,
+            waiters,
+            admittedAt.stream().limit(entries.size()).toList(),
+            mostBytes,
+            timeMayLeap);
     return open;
   }
 

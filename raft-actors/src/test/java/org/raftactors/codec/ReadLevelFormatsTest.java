@@ -89,6 +89,7 @@ class ReadLevelFormatsTest {
     assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 1, false));
     assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 0, true));
     assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77).withTablesFull());
+    assertExtends(new HeartbeatAck(9, 77), new HeartbeatAck(9, 77, 0, 0, false, false, true));
     assertExtends(new TimeoutNow(9), new TimeoutNow(9, 1234));
     LogPosition last = new LogPosition(5, 8);
     assertExtends(new PreVoteRequest(9, last), new PreVoteRequest(9, last, 8, false));

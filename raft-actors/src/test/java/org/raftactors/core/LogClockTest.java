@@ -46,10 +46,16 @@ class LogClockTest {
       now += millis;
       long nanos = TimeUnit.MILLISECONDS.toNanos(now);
       for (int i = 1; i < wrong.length; i++) {
-        clock.heard(new ReplicaId(i + 1L), rightTime() + wrong[i], nanos);
+        clock.heard(new ReplicaId(i + 1L), rightTime() + wrong[i], false, nanos);
       }
       clock.read(nanos, rightTime() + wrong[0]);
       return clock.advance(voters, nanos);
+    }
+
+    boolean mayLeap() {
+      long nanos = TimeUnit.MILLISECONDS.toNanos(now);
+      var unused = clock.advance(voters, nanos);
+      return clock.mayLeap(voters, nanos);
     }
   }
 
@@ -169,13 +175,62 @@ class LogClockTest {
   }
 
   @Test
-  void logTime_followsTheOnlyClockInOneStep_onceItsLeapHasLasted() {
+  void logTime_mayLeap_whileAMajorityLeavesOutALeap() {
+    Cluster cluster = new Cluster(ZERO, 0, 0, 0);
+    cluster.after(0);
+    cluster.clock.heard(new ReplicaId(2), ZERO, true, 0);
+    assertThat(cluster.mayLeap()).isFalse();
+
+    cluster.clock.heard(new ReplicaId(3), ZERO, true, 0);
+    assertThat(cluster.mayLeap()).isTrue();
+
+    cluster.now += 65 * SECOND;
+    assertThat(cluster.mayLeap()).as("after both have fallen silent").isFalse();
+  }
+
+  @Test
+  void logTime_mayLeap_untilTheFollowersHaveAnsweredWellAfterTheLeadersLeap() {
+    Cluster cluster = new Cluster(ZERO, 0, 0, 0);
+    cluster.after(0);
+    cluster.clock.leavesOut(HOUR, 0);
+    assertThat(cluster.mayLeap()).isTrue();
+
+    cluster.after(10);
+    assertThat(cluster.mayLeap()).as("after answers that may be old").isTrue();
+
+    cluster.after(SECOND);
+    assertThat(cluster.mayLeap()).isFalse();
+  }
+
+  @Test
+  void logTime_mayLeap_whileANewLeaderKnowsEarlierClocksOnlyFromVotes() {
+    Cluster cluster = new Cluster(ZERO - HOUR, 0, -HOUR, -HOUR);
+    cluster.clock.read(0, ZERO);
+    cluster.clock.heard(new ReplicaId(2), ZERO - HOUR, null, 0);
+    assertThat(cluster.mayLeap()).isTrue();
+
+    cluster.after(10);
+    assertThat(cluster.mayLeap()).isFalse();
+  }
+
+  @Test
+  void logTime_followsTheOnlyClockAtOnce_whenItLeapsByAWeek() {
     Cluster cluster = new Cluster(ZERO, 0);
     cluster.after(1);
-    cluster.wrong[0] = HOUR;
+    cluster.wrong[0] = 7 * 24 * HOUR;
+    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime() + 7 * 24 * HOUR);
+    assertThat(cluster.mayLeap()).isFalse();
+  }
+
+  @Test
+  void logTime_followsTheOnlyClockInSteps_beyondAWeek() {
+    Cluster cluster = new Cluster(ZERO, 0);
+    cluster.after(1);
+    cluster.wrong[0] = YEAR;
     assertThat(cluster.after(1)).isEqualTo(cluster.rightTime());
     assertThat(cluster.after(10 * SECOND - 1)).isEqualTo(cluster.rightTime());
-    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime() + HOUR);
+    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime() + 10_000 * SECOND);
+    assertThat(cluster.mayLeap()).isTrue();
   }
 
   @Test

@@ -13,6 +13,7 @@ package org.raftactors.core.message;
  *     the last change of the fence
  * @param tablesFull true while its node has no room for more request ids, tickets, timers and
  *     sessions. The protocol does not use this
+ * @param clockLeapt true while {@code clockMillis} leaves out a leap that has not lasted yet
  */
 public record HeartbeatAck(
     long term,
@@ -20,7 +21,8 @@ public record HeartbeatAck(
     long clockMillis,
     long promiseNanos,
     boolean stateless,
-    boolean tablesFull)
+    boolean tablesFull,
+    boolean clockLeapt)
     implements RaftMessage {
 
   /**
@@ -61,11 +63,11 @@ public record HeartbeatAck(
    */
   public HeartbeatAck(
       long term, long round, long clockMillis, long promiseNanos, boolean stateless) {
-    this(term, round, clockMillis, promiseNanos, stateless, false);
+    this(term, round, clockMillis, promiseNanos, stateless, false, false);
   }
 
   /** {@return this answer, of a follower whose node has no room} */
   public HeartbeatAck withTablesFull() {
-    return new HeartbeatAck(term, round, clockMillis, promiseNanos, stateless, true);
+    return new HeartbeatAck(term, round, clockMillis, promiseNanos, stateless, true, clockLeapt);
   }
 }

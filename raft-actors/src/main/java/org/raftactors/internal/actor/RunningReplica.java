@@ -225,6 +225,7 @@ final class RunningReplica<C, Q, R> {
       return nextWrite();
     }
     long now = clock.nanos();
+    core.readClocks(now, clock.steadyMillis(), clock.wallClockMillis());
     unanswered.tellProgress(core, now);
     if (fromPeer(message, now)) {
       watch.count(Counter.PEER_MESSAGES);
@@ -404,6 +405,7 @@ final class RunningReplica<C, Q, R> {
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);
     machineWatch.started(machine.traits());
+    core.machineIsTimeless(machine.traits().timeless());
     writeChecks.machineStarted(machine, effects.seat().digests(), now);
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
@@ -439,6 +441,7 @@ final class RunningReplica<C, Q, R> {
     writeNextQueued = false;
     long now = clock.nanos();
     long wallClock = clock.steadyMillis();
+    core.readClocks(now, wallClock, clock.wallClockMillis());
     core.drained(now, wallClock);
     effects.execute(now);
     PendingWrite write = core.nextWrite(now, wallClock);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.monitoring.LastingProblems;
@@ -90,6 +91,7 @@ class JournalArchitectureTest {
         && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)
         && !type.isEquivalentTo(ShellWord.class)
+        && !type.isEquivalentTo(Timeless.class)
         && !type.isEquivalentTo(Versions.class)
         && !type.getName().startsWith(LastingProblems.class.getName())
         && (type.isAnnotatedWith(InternalApi.class)

@@ -24,6 +24,7 @@ import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.actor.machine.FinalResults;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.monitoring.EndedIds;
@@ -88,6 +89,7 @@ class ArchitectureTest {
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
           StuckReplicas.class.getName(),
+          Timeless.class.getName(),
           ValueCheck.class.getName(),
           ValueTooLargeException.class.getName(),
           WriteBehind.class.getName());

@@ -122,6 +122,9 @@ final class TimerFiring {
 
   private void propose(long now) {
     core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
+    if (core.timeMayLeap(now)) {
+      return; // The core could refuse the entries, and each refusal would begin another round.
+    }
     while (!due.isEmpty() && hasRoomFor(due.getFirst(), now) && intake.admitsOwnEntry(core, now)) {
       Payload entry = due.removeFirst();
       ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());

@@ -12,6 +12,7 @@ import org.raftactors.StateMachine;
  * @param ownStorage see {@link StateMachine#hasOwnStorage()}
  * @param rebuildable see {@link StateMachine#isRebuildable()}
  * @param completesResults true if {@code endBatch} may change the results of its commands
+ * @param timeless see {@link Timeless}
  */
 @InternalApi
 public record MachineTraits(
@@ -19,7 +20,8 @@ public record MachineTraits(
     boolean divisible,
     boolean ownStorage,
     boolean rebuildable,
-    boolean completesResults) {
+    boolean completesResults,
+    boolean timeless) {
 
   public static MachineTraits of(StateMachine<?, ?, ?> machine) {
     return new MachineTraits(
@@ -32,7 +34,8 @@ public record MachineTraits(
         machine.hasOwnStorage() && machine.isRebuildable(),
         !(machine instanceof FinalResults)
             && (overrides(machine, "endBatch", long.class)
-                || overrides(machine, "endBatch", long.class, byte[].class)));
+                || overrides(machine, "endBatch", long.class, byte[].class)),
+        Timeless.is(machine));
   }
 
   /** Tells whether a state machine has any use for its key range. */

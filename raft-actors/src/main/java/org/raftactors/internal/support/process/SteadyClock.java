@@ -69,7 +69,8 @@ public final class SteadyClock {
       if (lead > believedLead) {
         logger.warn(
             "The wall clock has leapt forward by {} ms, or the machine was suspended. The log time"
-                + " and its deadlines follow this clock only after the leap has lasted for {} s",
+                + " follows this clock only after the leap has lasted for {} s. If most clocks have"
+                + " leapt, writes that may use that time are rejected meanwhile",
             lead - believedLead,
             LASTING.toSeconds());
       }

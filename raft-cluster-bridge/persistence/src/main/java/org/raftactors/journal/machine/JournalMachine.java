@@ -3,12 +3,13 @@ package org.raftactors.journal.machine;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 
 /** Keeps the events, snapshots and durable states of all entities, with a key for each slice. */
-public final class JournalMachine implements DiskMachine<Command, Query, Answer> {
+public final class JournalMachine implements DiskMachine<Command, Query, Answer>, Timeless {
 
   /** Learns of queries that have probably missed deleted events. Any thread may call it. */
   public interface Observer {

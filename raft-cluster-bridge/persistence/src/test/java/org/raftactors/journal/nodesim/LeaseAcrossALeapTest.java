@@ -3,6 +3,7 @@ package org.raftactors.journal.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,26 @@ class LeaseAcrossALeapTest {
   private static final Duration LEAP = Duration.ofHours(2);
 
   @Test
-  void lease_staysWithItsHolder_whenALeapIsUndoneWithinAMinute() {
+  void lease_neverHasTwoHolders_whenALeapLasts() {
+    try (World world = new World(1)) {
+      Site site = start(world);
+      List<Caller> both =
+          List.of(site.machines().get(0).process(), site.machines().get(1).process());
+      assertThat(acquire(world, both.get(0))).isTrue();
+
+      site.machines().forEach(each -> each.clock().jump(LEAP));
+      for (int step = 0; step < 750; step++) {
+        var unused = Hosts.in(both.get(1), () -> leaseOf(both.get(1)).acquire());
+        world.runFor(Duration.ofMillis(100));
+        assertThat(both).filteredOn(at -> leaseOf(at).checkLease()).hasSizeLessThan(2);
+      }
+
+      assertThat(leaseOf(both.get(1)).checkLease()).isTrue();
+    }
+  }
+
+  @Test
+  void lease_staysWithItsHolder_whenALeapIsUndoneBeforeItExpires() {
     try (World world = new World(1)) {
       Site site = start(world);
       Caller holder = site.machines().get(0).process();
@@ -33,8 +53,9 @@ class LeaseAcrossALeapTest {
 
       for (Duration by : new Duration[] {LEAP, LEAP.negated()}) {
         site.machines().forEach(each -> each.clock().jump(by));
-        for (int second = 0; second < 50; second++) {
-          assertThat(acquire(world, rival)).isFalse();
+        for (int second = 0; second < (by.isNegative() ? 80 : 15); second++) {
+          var unused = Hosts.in(rival, () -> leaseOf(rival).acquire());
+          assertThat(leaseOf(rival).checkLease()).isFalse();
           assertThat(leaseOf(holder).checkLease()).isTrue();
           world.runFor(Duration.ofSeconds(1));
         }
@@ -48,7 +69,11 @@ class LeaseAcrossALeapTest {
     Site site = new Site(world, shape, new Chronicle(world, "a")::observer);
     var unused = new Hosts(site);
     site.addFounders();
-    site.machines().forEach(Machine::start);
+    for (Machine each : site.machines()) {
+      each.settings().put(Contenders.PATH + ".heartbeat-timeout", "30s");
+      each.settings().put(Contenders.PATH + ".heartbeat-interval", "3s");
+      each.start();
+    }
     world.runUntil(() -> site.serving().size() == 3, Duration.ofMinutes(1));
     world.runFor(Duration.ofSeconds(10));
     return site;

@@ -190,9 +190,8 @@ class ClockLeapsTest {
   void calls_goOnSoonAndMissNoDeadline_whenAShortLeapIsUndone() {
     try (CallingCluster calling = new CallingCluster(3)) {
       List<String> keys = CallingCluster.keys("invoice", 20);
-      calling.send("charge", keys.subList(0, 10));
+      calling.send("charge", keys);
       calling.nodes.site.machines().forEach(each -> each.clock().jump(LEAP));
-      calling.send("charge", keys.subList(10, 20));
       calling.nodes.pass(55);
 
       calling.provider = (node, key) -> CallingCluster.pay(key);

@@ -17,6 +17,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.internal.actor.machine.FinalResults;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.internal.commands.calls.CallKind;
@@ -34,7 +35,7 @@ import org.raftactors.state.storage.Reader;
  * with their record before a snapshot, a split, a merge and the closing. A crash loses them
  * together with their index, as it loses the batches that the database has not flushed.
  */
-final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults {
+final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults, Timeless {
 
   private final DiskMachine<C, Q, R> machine;
   private final Leases leases;
@@ -429,6 +430,11 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   @Override
   public boolean isRebuildable() {
     return true;
+  }
+
+  @Override
+  public boolean isTimeless() {
+    return Timeless.is(machine);
   }
 
   @Override

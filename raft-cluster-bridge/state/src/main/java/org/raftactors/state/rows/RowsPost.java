@@ -326,7 +326,11 @@ final class RowsPost implements Post {
       boolean bounded,
       @Nullable Trace trace) {
     Call call = rows.call();
-    long millis = forgetting.timeAfter(last, context.timestamp().toEpochMilli());
+    long now =
+        context instanceof BatchContext own
+            ? own.entryMillis()
+            : context.timestamp().toEpochMilli();
+    long millis = forgetting.timeAfter(last, now);
     Letter letter = last.followedBy(millis, body).traced(trace);
     Letter stall = counter(rows).stallOf(rows, letter);
     BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace, stall != null);

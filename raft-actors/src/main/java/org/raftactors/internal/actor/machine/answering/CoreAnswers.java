@@ -199,7 +199,7 @@ public final class CoreAnswers {
         switch (refusal) {
           case NOT_LEADER -> SnapshotResult.Reason.NO_LEADER;
           case OVERLOADED, TOO_LARGE -> SnapshotResult.Reason.OVERLOADED;
-          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, FENCED, STOPPED ->
+          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, CLOCK_LEAPT, FENCED, STOPPED ->
               SnapshotResult.Reason.UNAVAILABLE;
         };
     notTaken(request, reason, "what it must include was not confirmed: " + refusal);
@@ -230,7 +230,7 @@ public final class CoreAnswers {
       case TRANSFERRING -> soon;
       case FENCED -> Fencing.RETRY_AFTER;
       case TOO_LARGE -> Duration.ZERO;
-      case STORAGE_STALLED, NO_SPACE, STOPPED -> afterElection;
+      case STORAGE_STALLED, NO_SPACE, CLOCK_LEAPT, STOPPED -> afterElection;
     };
   }
 
@@ -272,6 +272,7 @@ public final class CoreAnswers {
       case TRANSFERRING -> RejectCause.LEADER_TRANSFER;
       case STORAGE_STALLED -> RejectCause.STORAGE_STALLED;
       case NO_SPACE -> RejectCause.NO_SPACE;
+      case CLOCK_LEAPT -> RejectCause.CLOCK_LEAPT;
       case FENCED -> RejectCause.RESHAPING;
       case STOPPED -> RejectCause.REPLICA_STOPPED;
     };

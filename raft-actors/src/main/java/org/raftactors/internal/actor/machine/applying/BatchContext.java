@@ -44,6 +44,14 @@ public interface BatchContext extends ApplyContext {
     return OptionalLong.empty();
   }
 
+  /**
+   * Returns the time of the entry for a purpose that counts no deadline from it. Unlike {@link
+   * #timestamp}, this does not hold the command up while the log time may be about to leap.
+   */
+  default long entryMillis() {
+    return timestamp().toEpochMilli();
+  }
+
   /** Returns false if the command may send messages however many of them wait. */
   default boolean boundsMessages() {
     return true;

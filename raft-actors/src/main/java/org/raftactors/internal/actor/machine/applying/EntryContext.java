@@ -26,6 +26,7 @@ public final class EntryContext implements BatchContext {
   private LogEntry entry;
   private boolean reported;
   private long written;
+  private boolean toldTime;
   private OptionalLong evaluatedAfter = OptionalLong.empty();
 
   /**
@@ -79,6 +80,7 @@ public final class EntryContext implements BatchContext {
     entry = next;
     reported = false;
     written = 0;
+    toldTime = false;
     return this;
   }
 
@@ -140,6 +142,15 @@ public final class EntryContext implements BatchContext {
   @Override
   public Instant timestamp() {
     return Instant.ofEpochMilli(entry.timestampMillis());
+  }
+
+  void noteToldTime() {
+    toldTime = true;
+  }
+
+  /** True if a command has asked the context from {@link #of} for the time of this entry. */
+  public boolean hasToldTime() {
+    return toldTime;
   }
 
   /**

@@ -30,7 +30,7 @@ record HostedContext(
     Body body,
     int placeInEntry,
     Supplier<RandomGenerator> randomness,
-    BatchContext ofEntry)
+    EntryContext ofEntry)
     implements BatchContext {
 
   @Override
@@ -50,7 +50,13 @@ record HostedContext(
 
   @Override
   public Instant timestamp() {
+    ofEntry.noteToldTime();
     return Instant.ofEpochMilli(entry.timestampMillis());
+  }
+
+  @Override
+  public long entryMillis() {
+    return entry.timestampMillis();
   }
 
   @Override

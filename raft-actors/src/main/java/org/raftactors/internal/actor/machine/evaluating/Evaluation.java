@@ -137,7 +137,8 @@ public final class Evaluation<C, R> {
   }
 
   /**
-   * Returns the payloads of the first entries of the round, which is at least one entry.
+   * Returns the payloads of the first entries of the round. That is at least one entry, unless
+   * {@link Round#timeMayLeap} rules the first one out.
    *
    * <p>The next round begins only when this one is committed and applied. If that is slow, as in a
    * young JVM on a busy machine, short rounds could not keep up with the requests. So a round may
@@ -153,7 +154,12 @@ public final class Evaluation<C, R> {
     long bytes = 0;
     applier.slowFailures.forgetUpTo(round.admittedAt().get(0));
     do {
-      Payload record = evaluate(request(records.size()));
+      Request request = request(records.size());
+      Payload record = evaluate(request);
+      if (round.timeMayLeap()
+          && (context.hasToldTime() || request.read.entry() instanceof HostedEntry.Prepare)) {
+        break;
+      }
       records.add(record);
       bytes += record.length();
       memory.holdRows(bytes + draft.bytes());

@@ -142,7 +142,8 @@ class HostReplayTest {
   private List<Payload> evaluate(long index) {
     LogEntry entry = new LogEntry(index, 1, index, EntryKind.COMMAND, Payload.of(READABLE));
     host.tell(
-        new HostMessage.Evaluate(new Round(List.of(entry), List.of("nobody"), List.of(0L), 1)));
+        new HostMessage.Evaluate(
+            new Round(List.of(entry), List.of("nobody"), List.of(0L), 1, false)));
     while (true) {
       if (shell.receiveMessage(CEILING) instanceof ShellMessage.Evaluated answer) {
         return answer.records();

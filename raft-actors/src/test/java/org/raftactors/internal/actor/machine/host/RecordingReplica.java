@@ -187,7 +187,8 @@ final class RecordingReplica implements Recorder {
             entries,
             new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), waiter)),
             Collections.nCopies(entries.size(), admittedAt),
-            Long.MAX_VALUE);
+            Long.MAX_VALUE,
+            false);
     return new Evaluation<>(
             round,
             new Clock(),

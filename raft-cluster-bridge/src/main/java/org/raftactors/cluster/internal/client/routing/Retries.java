@@ -10,7 +10,11 @@ import org.raftactors.internal.commands.post.Declined;
 public final class Retries {
 
   private static final Set<RejectCause> OF_THE_PARTITION =
-      Set.of(RejectCause.RESHAPING, RejectCause.LEADER_TRANSFER, RejectCause.LEVEL_NOT_RAISED);
+      Set.of(
+          RejectCause.RESHAPING,
+          RejectCause.LEADER_TRANSFER,
+          RejectCause.LEVEL_NOT_RAISED,
+          RejectCause.CLOCK_LEAPT);
 
   private Retries() {}
 

@@ -13,6 +13,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
+import org.raftactors.internal.actor.machine.Timeless;
 
 /**
  * State machine of the system partition: the {@link ClusterMap}. Without a map until its first
@@ -20,7 +21,8 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
  * map as of one entry; after a crash, the same maps come in the same order. Decisions depend on map
  * and command alone.
  */
-public final class SystemMachine implements StateMachine<SystemCommand, SystemQuery, SystemAnswer> {
+public final class SystemMachine
+    implements StateMachine<SystemCommand, SystemQuery, SystemAnswer>, Timeless {
 
   /** Formats of the partition's log and messages. */
   public static final Codecs<SystemCommand, SystemQuery, SystemAnswer> CODECS =
