@@ -170,7 +170,7 @@ public final class LocalCalls {
     try {
       (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
     } catch (UnsupportedOperationException cannotBeCancelled) {
-      // As on a node, its outcome still counts.
+      // As on a node, it goes on, and its outcome is discarded.
     }
   }
 
@@ -195,14 +195,12 @@ public final class LocalCalls {
 
   private boolean take(Pending pending, TestedCall.Answer answer, boolean isInTime) {
     Letter outcome = answer.outcome();
-    if (outcome == null) {
+    if (outcome == null || !isInTime) {
       lastFailure = isInTime ? Objects.requireNonNull(answer.failure()) : lastFailure;
       return false;
     }
     partition.store(outcome);
-    if (pending.running == null) {
-      forget(pending);
-    }
+    forget(pending);
     return true;
   }
 

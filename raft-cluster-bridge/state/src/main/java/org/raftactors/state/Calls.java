@@ -64,8 +64,8 @@ public final class Calls<C> {
      * attempt also fails if its command names another key, cannot be encoded, or weighs more than
      * 64 KiB as a {@linkplain Rows#send(String, Object) message}.
      *
-     * <p>Never turn an interruption into a command. A timeout interrupts the handler, and a command
-     * that it then returns still counts, although the other system may have done the work.
+     * <p>A timeout, the call's deadline and a stop interrupt the handler. Whatever it returns after
+     * that is discarded, because the other system may have done the work.
      *
      * @param call the id and the key of the call
      * @param request what was given to {@link Rows#call(Object)}, decoded from its stored bytes
@@ -190,8 +190,8 @@ public final class Calls<C> {
    *
    * <p>Cancelling a stage from {@code thenApply} discards its result, and with many clients does
    * not stop the request. For such a client, return {@link
-   * CompletableFuture#minimalCompletionStage}. It cannot be cancelled, so it keeps its place, and
-   * its late outcome ends the call.
+   * CompletableFuture#minimalCompletionStage}. It cannot be cancelled, so it keeps its place until
+   * the request ends. Its late outcome is discarded, too.
    *
    * @param kind names these calls in storage, metrics and reports
    * @param type the class or sealed type of the requests
@@ -256,7 +256,7 @@ public final class Calls<C> {
    *     request counts as several attempts, so that running requests fit a 32nd of the heap
    * @param timeout the time after which an attempt is interrupted or cancelled, and counts as
    *     failed, from 1 ms to a day. An attempt that goes on keeps its place for up to another
-   *     minute, and an outcome that comes late still ends the call
+   *     minute, and its outcome is discarded. So choose more time than the other system needs
    * @return these calls with the new limits
    * @throws IllegalArgumentException if an argument breaks its rule
    * @throws IllegalStateException if no kind has been added

@@ -134,6 +134,28 @@ class MachineTestKitCallsTest {
   }
 
   @Test
+  void stageThatAnswersItsCancellation_decidesNothing() {
+    CompletableFuture<Command> first =
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean interrupts) {
+            return complete(new Told("a", "declined"));
+          }
+        };
+    kit.with(
+        Calls.of(Command.class)
+            .onAsync(
+                "ask",
+                Request.class,
+                (call, request) ->
+                    first.isDone() ? CompletableFuture.completedStage(new Told("a", "paid")) : first));
+    kit.run(new Ask("a", "x", 600));
+    kit.advance(Duration.ofMinutes(5));
+
+    assertThat(kit.query("a")).isEqualTo("paid;");
+  }
+
+  @Test
   void outcome_isDropped_afterACancellationOrDeadline() {
     kit.with(slow).run(new Ask("a", "x", 60));
     kit.run(new Cancel("a"));

@@ -73,15 +73,6 @@ final class CallLog {
             LogText.redactKey(job.call.key()));
   }
 
-  static void hasLateOutcome(Job job) {
-    LOG.about(job.call.kind())
-        .warn(
-            "an attempt of {} has given an outcome after its interruption, and that outcome counts."
-                + " A handler must not turn an interruption into an outcome. Its key is {}",
-            nameOf(job),
-            LogText.redactKey(job.call.key()));
-  }
-
   static void hasNoThread(String kind, Throwable failure) {
     LOG.about(kind)
         .error("the calls of the kind {} get no further thread", LogText.key(kind), failure);

@@ -271,7 +271,7 @@ final class CallRunner {
     try {
       (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
     } catch (UnsupportedOperationException cannotBeCancelled) {
-      // It keeps its place, and its outcome still counts.
+      // It keeps its place until it ends.
     }
   }
 
@@ -296,16 +296,14 @@ final class CallRunner {
     }
   }
 
-  /** Returns false after a stop, whose interruption may have caused the outcome. */
+  /** Returns false after an interruption or a stop, either of which may have caused the outcome. */
   private synchronized boolean accept(Job job, Letter outcome) {
-    if (isClosed || job.queue.sweep.hasStopped()) {
+    if (job.hasTimedOut || isClosed || job.queue.sweep.hasStopped()) {
       schedule.failed(job);
+      proceed();
       return false;
-    } else if (job.hasTimedOut) {
-      CallLog.hasLateOutcome(job);
-    } else {
-      succeeded++;
     }
+    succeeded++;
     schedule.succeeded(job, outcome);
     proceed();
     return true;

@@ -1,5 +1,6 @@
 package org.raftactors.internal.commands.calls.attempts;
 
+import java.util.ArrayDeque;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -112,16 +113,17 @@ class CallLogTest {
   }
 
   @Test
-  void outcomeAfterATimeout_isLogged_withOrWithoutACommand() {
-    var answer = new CompletableFuture<@Nullable String>();
-    var partition = leader("late", (call, request) -> answer.minimalCompletionStage());
+  void outcomeAfterATimeout_endsNoCall_evenWithoutACommand() {
+    var first = new CompletableFuture<@Nullable String>();
+    var answers = new ArrayDeque<>(List.of(first, new CompletableFuture<@Nullable String>()));
+    var partition = leader("late", (call, request) -> answers.remove().minimalCompletionStage());
     partition.call("late", "k");
     time.pass(31);
-    answer.complete(null);
+    first.complete(null);
     time.pass(1);
 
-    assertThat(partition.pending()).isZero();
-    assertThat(linesAbout("late")).last().asString().contains("after its interruption", "counts");
+    assertThat(partition.pending()).isEqualTo(1);
+    assertThat(linesAbout("late")).last().asString().contains("is interrupted", "Calls.limit");
   }
 
   @Test

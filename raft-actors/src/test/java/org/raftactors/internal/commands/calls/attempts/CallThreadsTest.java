@@ -82,7 +82,7 @@ class CallThreadsTest {
   }
 
   @Test
-  void threadThatIgnoresItsInterruption_keepsItsPlaceAndItsLateOutcomeCounts() {
+  void threadThatIgnoresItsInterruption_keepsItsPlaceAndDecidesNothing() {
     Semaphore release = new Semaphore(0);
     List<String> tried = new CopyOnWriteArrayList<>();
     FakePartition partition =
@@ -91,8 +91,9 @@ class CallThreadsTest {
             SHORT,
             (call, request) -> {
               tried.add(call.key());
-              if (request.equals("deaf")) {
+              if (tried.size() == 1) {
                 release.acquireUninterruptibly();
+                return completedFuture("late");
               }
               return completedFuture(request);
             });
@@ -103,8 +104,29 @@ class CallThreadsTest {
     assertThat(status().running()).isEqualTo(1);
 
     release.release();
-    until(() -> partition.outcomes.contains("deaf"));
-    assertThat(tried).containsExactly("deaf", "healthy");
+    until(() -> partition.pending() == 0);
+    assertThat(partition.outcomes).containsExactly("healthy", "deaf");
+  }
+
+  @Test
+  void handlerThatAnswersItsInterruption_isRunAgain() {
+    AtomicInteger tried = new AtomicInteger();
+    FakePartition partition =
+        partition(
+            1,
+            SHORT,
+            (call, request) -> {
+              try {
+                new CountDownLatch(tried.incrementAndGet() == 1 ? 1 : 0).await();
+                return completedFuture("charged");
+              } catch (InterruptedException e) {
+                return completedFuture("declined");
+              }
+            });
+    partition.call("charge", "card");
+
+    until(() -> partition.pending() == 0);
+    assertThat(partition.outcomes).containsExactly("charged");
   }
 
   @ParameterizedTest

@@ -21,20 +21,20 @@ class OverdueAttemptsTest {
   private final FakePartition partition = node.partition(1);
 
   @Test
-  void stagesThatOutlastTheirTimeout_keepTheirPlacesAndTheirOutcomesCount() {
+  void stagesThatOutlastTheirTimeout_keepTheirPlacesAndDecideNothing() {
     node.provider = key -> time.answerIn(80_000, key).minimalCompletionStage();
     partition.lead().calls(CHARGE, "k", 20);
     time.pass(79);
     assertThat(node.tries).hasSize(16);
     assertThat(node.status().timedOut()).isEqualTo(16);
 
-    time.pass(90);
-    assertThat(node.tries).hasSize(20);
-    assertThat(partition.outcomes).hasSize(20);
+    node.provider = key -> completedFuture("in time");
+    time.pass(200);
+    assertThat(partition.outcomes).hasSize(20).containsOnly("in time");
   }
 
   @Test
-  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeout_whileItsOutcomeStillCounts() {
+  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeout_andItsOutcomeIsDiscarded() {
     CompletableFuture<String> answer = new CompletableFuture<>();
     node.provider = key -> node.tries.size() == 1 ? answer.minimalCompletionStage() : refuse(key);
     partition.lead().call(CHARGE, "a");
@@ -45,7 +45,8 @@ class OverdueAttemptsTest {
 
     answer.complete("late");
     time.pass(1);
-    assertThat(partition.outcomes).containsExactly("late");
+    assertThat(partition.outcomes).isEmpty();
+    assertThat(partition.pending()).isEqualTo(1);
   }
 
   /** A handler stands for a thread that hangs by letting the time pass within it. */

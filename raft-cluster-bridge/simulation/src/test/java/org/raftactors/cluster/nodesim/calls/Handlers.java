@@ -19,8 +19,8 @@ import org.raftactors.testkit.actors.SlicedTask;
 
 /**
  * The handlers of one process. They judge that its node keeps to the places of a kind, runs no call
- * twice at a time, and interrupts an attempt at its timeout or deadline. Once a stop has
- * interrupted an attempt, they return only outcomes that must never arrive.
+ * twice at a time, and interrupts an attempt at its timeout or deadline. After an interrupt, they
+ * return an outcome that must never arrive, and after that of a stop they return only such outcomes.
  */
 final class Handlers {
 
@@ -138,7 +138,8 @@ final class Handlers {
       this.trouble = provider.drawTrouble(order.account(), machine);
       long most =
           has(ProviderFault.PROVIDER_ANSWERS_LATE) ? Provider.LONGEST_ATTEMPT.toMillis() : 60;
-      this.takes = Duration.ofMillis(random.nextInt(4) == 0 ? 0 : random.nextLong(most));
+      Duration drawn = Duration.ofMillis(random.nextInt(4) == 0 ? 0 : random.nextLong(most));
+      this.takes = provider.answersSlowly ? allowed.dividedBy(2) : drawn;
       String fate = trouble == null ? "is answered" : "meets " + trouble.fault();
       world.count("calls: attempt " + fate);
       if (badKeys() > 0) {
@@ -195,7 +196,7 @@ final class Handlers {
                 end(this);
                 return false;
               } else if (has(ProviderFault.PROVIDER_ANSWERS_LATE)) {
-                return false; // Some stages cannot be cancelled, and their late outcomes count.
+                return false; // Some stages cannot be cancelled.
               }
               kind.running.remove(Attempt.this);
               return super.cancel(interrupts);
@@ -292,8 +293,16 @@ final class Handlers {
         kind.retries.failed(order.account());
         throw new Unavailable();
       }
-      kind.retries.succeeded(order.account());
-      return (hasStopInterrupted ? history.answerInAStop(order) : history.answer(order))
+      boolean isVoid = hasStopInterrupted || interruptedAfter != null;
+      if (interruptedAfter == null) {
+        kind.retries.succeeded(order.account());
+      } else {
+        kind.retries.failed(order.account());
+      }
+      if (hasStopInterrupted) {
+        world.count(CallHistory.ANSWERED_IN_A_STOP);
+      }
+      return (isVoid ? history.answerAfterAnInterrupt(order) : history.answer(order))
           .map(Order::toString)
           .orElse(null);
     }

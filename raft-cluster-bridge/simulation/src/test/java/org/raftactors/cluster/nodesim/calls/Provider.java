@@ -32,6 +32,9 @@ public final class Provider {
   /** No process has a longer timeout, and no answer comes later. */
   public static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(8);
 
+  /** While this is true, each answer takes half of the time that its attempt is allowed. */
+  public boolean answersSlowly;
+
   /** The request of the kind {@link #CHARGE}. */
   public record Charge(String order) {}
 

@@ -197,14 +197,14 @@ public final class CallLoad {
 
   /**
    * A failing key gets no attempts, so the key must begin to fail during an attempt. The handler
-   * answers at its timeout, after at least a second. The operator must then repair the key's pair.
+   * answers after at least half a second. The operator must then repair the key's pair.
    */
   private void answerAFailingKey() {
     NodeProcess at = calls.anyNode();
     if (at == null) {
       return;
     }
-    Runnable end = provider.suffer(ProviderFault.HANDLER_ANSWERS_INTERRUPTS, 100);
+    provider.answersSlowly = true;
     String account = Bank.ACCOUNTS.get(random.nextInt(Bank.ACCOUNTS.size()));
     Order order = new Order(account, Order.Kind.CALL, payments.newId(), 0, anyKind());
     calls.watch(payments.send(at, order));
@@ -213,7 +213,7 @@ public final class CallLoad {
     Flaw throwing = new Flaw(Flaw.Kind.THROWING_LATE, Duration.ZERO, Flaw.Activity.COMPUTES);
     payments.money().spoil(bad, throwing);
     calls.world.runFor(Provider.LONGEST_ATTEMPT.plusSeconds(2));
-    end.run();
+    provider.answersSlowly = false;
     payments.money().flaws().fix(bad);
     if (history.of(order).filter(call -> call.wasAnswered() && call.isOwed()).isPresent()) {
       calls.world.count(HELD_BACK);

@@ -20,7 +20,7 @@ import org.raftactors.state.Calls;
  * It gets neither only after a null outcome or a cancellation. If an operator cancels a call with a
  * deadline, the account gets that command early, or an outcome that was given before. A restored or
  * recovered cluster attempts nothing until its own operator resumes the calls. No outcome arrives
- * that a handler has returned after the interrupts of a stop.
+ * that a handler has returned after an interrupt.
  */
 public final class CallHistory {
 
@@ -43,8 +43,8 @@ public final class CallHistory {
 
   private static final long NO_DEADLINE = Long.MAX_VALUE;
 
-  /** The number of every such answer. */
-  private static final int IN_A_STOP = -1;
+  /** The number of every answer after an interrupt. */
+  private static final int INTERRUPTED = -1;
 
   /** A committed call. */
   public static final class Call {
@@ -216,8 +216,8 @@ public final class CallHistory {
     }
     call.end = booking;
     String origin = call.isInherited ? INHERITED : "";
-    if (order.equals(call.order.outcome(IN_A_STOP))) {
-      fail(booking + " has arrived, although a stop had interrupted its attempt");
+    if (order.equals(call.order.outcome(INTERRUPTED))) {
+      fail(booking + " has arrived, although its attempt was interrupted");
     } else if (isInFirstState) {
       return;
     }
@@ -297,12 +297,10 @@ public final class CallHistory {
   }
 
   /**
-   * Returns an outcome that must not end its call, because a stop has interrupted the attempts of
-   * the handler's node. If a null outcome ends it, the call stays owed, which fails the run later.
+   * Returns an outcome that must not end its call, because its attempt was interrupted. If a null outcome ends it, the call stays owed, which fails the run later.
    */
-  public Optional<Order> answerInAStop(Order order) {
-    world.count(ANSWERED_IN_A_STOP);
-    return Optional.of(order.outcome(IN_A_STOP)).filter(any -> !order.id().endsWith(Order.SILENT));
+  public Optional<Order> answerAfterAnInterrupt(Order order) {
+    return Optional.of(order.outcome(INTERRUPTED)).filter(any -> !order.id().endsWith(Order.SILENT));
   }
 
   private void mayEndWithoutCommand(Call call) {
