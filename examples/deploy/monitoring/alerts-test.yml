@@ -427,6 +427,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftNodeNotScraped"}', value: 1}
 
+  # A node learns of the resumption a minute after its start. Later, a restored cluster is held.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_cluster_held{node="n1"}', values: 1 1 0x18 1x20}
+      - {series: 'raft_cluster_held{node="n2"}', values: 0x20 1x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 6m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="RaftClusterHeld"}', value: 1}]
+
   # One node cannot reach the backups, later no node can, and one node has no periodic backups.
   - interval: 1m
     input_series:

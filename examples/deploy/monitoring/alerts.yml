@@ -363,6 +363,15 @@ groups:
             Snapshots on {{ $labels.node }} keep failing and the Raft log cannot shrink, so look for "could not take
             a snapshot" in its log.
 
+      - alert: RaftClusterHeld
+        expr: max by (job) (raft_cluster_held) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The restored or recovered cluster {{ $labels.job }} runs no calls, projections, leader work, log archive or
+            backups, so run resume unless it is a rehearsal.
+
       # Raise the limit if a backup takes longer than an hour.
       - alert: RaftBackupOverdue
         expr: min by (job) (raft_backup_overdue_seconds) > 3600

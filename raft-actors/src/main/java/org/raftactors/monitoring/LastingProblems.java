@@ -39,6 +39,7 @@ public final class LastingProblems implements Extension {
     LINK_BLOCKED,
     PEKKO_MEMBER_STUCK,
     SECOND_JOURNAL,
+    CLUSTER_HELD,
     SETTING_DOUBTFUL
   }
 

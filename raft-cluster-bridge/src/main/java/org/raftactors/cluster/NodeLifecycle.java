@@ -46,6 +46,7 @@ import org.raftactors.cluster.internal.operations.moves.MoveController;
 import org.raftactors.cluster.internal.operations.moves.ReportPolls;
 import org.raftactors.cluster.internal.operations.reshape.Reshaping;
 import org.raftactors.cluster.internal.operations.status.FactsActor;
+import org.raftactors.cluster.internal.operations.status.HoldReport;
 import org.raftactors.cluster.internal.runtime.hosting.EndedReplicas;
 import org.raftactors.cluster.internal.runtime.hosting.HandOver;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartition;
@@ -161,6 +162,7 @@ final class NodeLifecycle {
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
     new NodeCalls(system, state, this::changes).install();
+    HoldReport.install(system, state);
     CertifiedNodes.install(system, addresses, state);
     RemotingGate.install(system, settings.formCluster());
   }

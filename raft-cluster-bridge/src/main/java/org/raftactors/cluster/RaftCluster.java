@@ -478,19 +478,31 @@ public final class RaftCluster {
   }
 
   /**
-   * Lets a restored or recovered cluster attempt its calls. Such a cluster calls nobody until then,
-   * because the old cluster may have made the same calls already. <b>First compare the lost period
-   * with the records of the systems that you call.</b> This cannot be undone, but each later
-   * restore or recovery holds the calls again. In any other cluster, the request changes nothing.
+   * Tells whether the cluster is <i>held</i>. A restored or recovered cluster touches nothing
+   * outside itself until {@link #resume}: it runs no calls, {@link RaftProjection}s or leader work,
+   * and writes neither a log archive nor periodic backups. It serves reads and writes.
    *
-   * @return the decision; a restored or recovered cluster refuses below format level 8
+   * @return true if this node knows its cluster, and has not learnt of the end of its hold
    */
-  public CompletionStage<ClusterChange> resumeCalls() {
-    return change(
-        map ->
-            state.awaitsResumeOfCalls(map)
-                ? Optional.of(new SystemCommand.ResumeCalls(map.version(), state.clusterId()))
-                : Optional.empty());
+  public boolean isHeld() {
+    return state.isHeld();
+  }
+
+  /**
+   * Ends the {@linkplain #isHeld hold} of a restored or recovered cluster. <b>First stop the old
+   * cluster, and compare the lost period with the records of the systems that you call.</b> This
+   * cannot be undone, but each later restore or recovery is held again. In any other cluster, the
+   * request changes nothing. It may be repeated.
+   *
+   * @return the decision
+   */
+  public CompletionStage<ClusterChange> resume() {
+    return change(map -> state.hold(map).resumption(process.currentTimeMillis()))
+        .thenCompose(
+            first ->
+                first instanceof ClusterChange.Accepted
+                    ? change(map -> state.hold(map).resumptionOfCalls())
+                    : CompletableFuture.completedStage(first));
   }
 
   /** {@return the requests of operators about calls} */

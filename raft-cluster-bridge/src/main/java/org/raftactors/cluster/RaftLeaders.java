@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.LeaderWork;
 import org.raftactors.Leadership;
@@ -39,6 +40,10 @@ import org.raftactors.internal.support.process.Stages;
 public final class RaftLeaders {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
+  private enum Signal {
+    BEGIN
+  }
+
   /** Work that was registered with {@link #run}. */
   public interface Registration {
     /**
@@ -50,7 +55,7 @@ public final class RaftLeaders {
     CompletionStage<Done> stop();
   }
 
-  private final ActorSystem<?> system;
+  final ActorSystem<?> system;
   private final PartitionSettings settings;
   private final Duration longestDrain;
   private final ReplicaFinder replicas;
@@ -149,7 +154,7 @@ public final class RaftLeaders {
   /**
    * Runs an actor for each partition of the main application that this node leads, now or later.
    * Call it on every node. The actor is made anew when this node learns of a split or merge of its
-   * partition.
+   * partition. No work runs while the cluster {@linkplain RaftCluster#isHeld is held}.
    *
    * @param name unique on this node: 1 to 100 letters, digits, dots, dashes and underscores
    * @param work makes the actors; gives {@code Behaviors.stopped()} for a partition that needs none
@@ -196,33 +201,49 @@ public final class RaftLeaders {
 
   private Behavior<Done> owner(
       String name, Optional<String> application, LeaderWork work, CompletableFuture<Done> stopped) {
-    return Behaviors.setup(
-        context -> {
-          AtomicReference<ClusterMap> known = new AtomicReference<>(state.map());
-          ActorRef<PartitionId> workers =
-              context.spawn(
-                  LeaderWork.drainingSupervisor(
-                      settings,
-                      (partition, replica) -> belongsTo(application, partition, replica),
-                      this::isGone,
-                      longestDrain,
-                      work),
-                  name);
-          maps.follow(
-              context.getExecutionContext(),
-              map -> PartitionViews.reshaped(known.getAndSet(map), map).forEach(workers::tell),
-              stopped);
-          return Behaviors.receive(Done.class)
-              .onAnyMessage(stop -> Behaviors.stopped())
-              .onSignal(
-                  PostStop.class,
-                  signal -> {
-                    names.remove(name);
-                    stopped.complete(Done.getInstance());
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.<Object>setup(
+            context -> {
+              ActorRef<Object> self = context.getSelf();
+              var unused = state.released().thenRun(() -> self.tell(Signal.BEGIN));
+              return Behaviors.receive(Object.class)
+                  .onMessage(Done.class, stop -> Behaviors.stopped())
+                  .onAnyMessage(
+                      begin -> {
+                        spawnWorkers(context, name, application, work, stopped);
+                        return Behaviors.same();
+                      })
+                  .onSignal(
+                      PostStop.class,
+                      signal -> {
+                        names.remove(name);
+                        stopped.complete(Done.getInstance());
+                        return Behaviors.same();
+                      })
+                  .build();
+            })
+        .narrow();
+  }
+
+  private void spawnWorkers(
+      ActorContext<Object> context,
+      String name,
+      Optional<String> application,
+      LeaderWork work,
+      CompletableFuture<Done> stopped) {
+    AtomicReference<ClusterMap> known = new AtomicReference<>(state.map());
+    ActorRef<PartitionId> workers =
+        context.spawn(
+            LeaderWork.drainingSupervisor(
+                settings,
+                (partition, replica) -> belongsTo(application, partition, replica),
+                this::isGone,
+                longestDrain,
+                work),
+            name);
+    maps.follow(
+        context.getExecutionContext(),
+        map -> PartitionViews.reshaped(known.getAndSet(map), map).forEach(workers::tell),
+        stopped);
   }
 
   /** The work of a partition starts only while the map has it, so its absence means its end. */

@@ -237,10 +237,10 @@ class PendingCallsTest {
     cluster.awaitReady();
     until(() -> waiting(KindStatus.Cause.HELD) == pending.size());
     var operator = cluster.node(cluster.running().get(0)).cluster();
-    assertThat(cluster.await(operator.explain())).asString().contains("resume-calls");
+    assertThat(cluster.await(operator.explain())).asString().contains("`resume`");
     assertThat(attemptedIds).isEmpty();
 
-    assertThat(cluster.await(operator.resumeCalls())).isInstanceOf(ClusterChange.Accepted.class);
+    assertThat(cluster.await(operator.resume())).isInstanceOf(ClusterChange.Accepted.class);
 
     awaitEnds(pending, "paid");
     assertThat(attemptedIds)

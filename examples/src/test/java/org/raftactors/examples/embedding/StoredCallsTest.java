@@ -251,7 +251,7 @@ class StoredCallsTest {
         await().atMost(CEILING).until(() -> heldCalls(cluster.system(node)) == pending.size());
         assertThat(requestsById).as(file).isEmpty();
         assertThat(cluster.node(node).cluster().level()).as(file).isEqualTo(8);
-        assertThat(isAccepted(cluster.node(node).cluster().resumeCalls())).isTrue();
+        assertThat(isAccepted(cluster.node(node).cluster().resume())).isTrue();
 
         awaitGot(client(cluster), Map.of("a", "plain", "b", "tried", "c", "", "ended", "before"));
         assertThat(requestsById).as(file).isEqualTo(pending);

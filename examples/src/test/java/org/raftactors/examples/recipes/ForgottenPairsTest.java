@@ -260,6 +260,7 @@ class ForgottenPairsTest {
     Restore.restore(backup, cluster.directory(node));
     cluster.start(node);
     client = cluster.client(node, application(cluster.system(node)));
+    cluster.await(cluster.node(node).cluster().resume());
     eventually(() -> assertThat(PointRequest.of(cluster.system(node), false)).isPresent());
   }
 }

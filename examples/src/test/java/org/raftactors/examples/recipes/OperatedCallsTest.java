@@ -112,15 +112,15 @@ class OperatedCallsTest {
       cluster.wipe(node);
       isDown = false;
       assertThat(admin("restore", "--from", backup, "--data-dir", "" + cluster.directory(node)))
-          .contains("resume-calls");
+          .contains("resume");
       cluster.start(node);
       cluster.awaitReady();
       serve(cluster, node);
-      awaitFinding("`resume-calls`");
+      awaitFinding("`resume`");
       // A new leader would wait for four seconds even if nothing held its calls.
       await().during(Duration.ofSeconds(6)).atMost(CEILING).until(charged::isEmpty);
 
-      assertThat(admin("resume-calls")).contains("may attempt");
+      assertThat(admin("resume")).contains("is resumed");
       await().atMost(CEILING).until(() -> charged.size() == CALLS);
       await().atMost(CEILING).until(() -> !admin("explain").contains("calls-waiting"));
     }

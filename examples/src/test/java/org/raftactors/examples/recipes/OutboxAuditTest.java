@@ -174,6 +174,7 @@ class OutboxAuditTest {
     cluster.start(node());
     client = cluster.client(node(), Transfers.APPLICATION);
     startRelay();
+    cluster.await(cluster.node(node()).cluster().resume());
 
     eventually(() -> assertThat(findings()).contains("messages-differ"));
   }

@@ -107,7 +107,7 @@ class RoutesPageTest {
       POST /cluster/drain | `node` | Makes the node hand over its leaderships and lead no partition. | 200, 409, 503, 504
       POST /cluster/undrain | `node` | Lets a drained node lead partitions again. | 200, 409, 503, 504
       POST /cluster/raise-level | `level` | Raises the cluster's [format level](upgrading.md#format-levels), which cannot be undone. | 200, 409, 503, 504
-      POST /cluster/resume-calls | | Lets a [restored or recovered](restore.md#after-a-restore) cluster attempt its calls. | 200, 409, 503, 504
+      POST /cluster/resume | | Ends the hold of a [restored or recovered](restore.md#after-a-restore) cluster. | 200, 409, 503, 504
       POST /cluster/replicate | `factor` | Sets the cluster's replication factor, which is the number of voters of a partition. | 200, 409, 503, 504
       POST /cluster/balance | [`enabled`] | Lets balancing move all partitions again. `enabled=false` stops balancing. | 200, 409, 503, 504
 

@@ -23,8 +23,15 @@ public final class Released {
   static String text(String file) throws IOException {
     try (InputStream stream =
         Objects.requireNonNull(Released.class.getResourceAsStream("/released/" + file), file)) {
-      return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+      return upgraded(new String(stream.readAllBytes(), StandardCharsets.UTF_8));
     }
+  }
+
+  /** Applies the changelog's steps to what a program of a release has written. */
+  private static String upgraded(String text) {
+    return text.replace("resume-calls", "resume")
+        .replace("resumeCalls(", "resume(")
+        .replaceAll("raft-actors\\.background-work\\.enabled = .*\\n", "");
   }
 
   /**

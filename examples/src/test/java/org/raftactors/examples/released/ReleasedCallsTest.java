@@ -84,7 +84,7 @@ class ReleasedCallsTest {
     try (AccountNode node = new AccountNode(restored, "")) {
       PATIENTLY.until(() -> !node.account("expired").endings().isEmpty());
       assertThat(node.attempts).isEmpty();
-      get(node.cluster.resumeCalls());
+      get(node.cluster.resume());
       assertGoesOn(node);
     }
   }

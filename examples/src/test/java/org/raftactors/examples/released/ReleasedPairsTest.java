@@ -31,13 +31,13 @@ import org.raftactors.internal.commands.recording.Suspension;
  * values have the default codecs. Each depot is named after what the data holds about it, and the
  * snapshots and the backup hold the same.
  *
- * <p>A test first looks at the data without background work. Every time in the data is long past,
- * so the age of the files makes no difference.
+ * <p>A test first looks at the data while no pair is forgotten. Every time in the data is long
+ * past, so the age of the files makes no difference.
  */
 @Tag("long")
 class ReleasedPairsTest {
 
-  private static final String STILL = "background-work.enabled = off";
+  private static final String STILL = forgettingAfter("off");
   private static final String HUB = "hub";
   private static final List<String> ENDED = List.of("forgotten", "alone", "retired");
 
@@ -91,6 +91,7 @@ class ReleasedPairsTest {
     int cleared = model.timesCleared();
     try (DepotNode node = new DepotNode(restored, forgettingAfter("100ms"))) {
       node.follow(model);
+      get(node.cluster.resume());
       assertGoesOn(node, level);
       assertCaughtUp(model);
       assertThat(model.timesCleared()).as("it notices the restore").isGreaterThan(cleared);
@@ -104,7 +105,7 @@ class ReleasedPairsTest {
     assertMarks(node, "retired", 1, Stage.RETIRED);
     assertMarks(node, "alone", 0, Stage.ALONE);
     assertMarks(node, "forgotten", 0, Stage.ABSENT);
-    for (String sender : List.of("waiting", "held", "stalled")) {
+    for (String sender : List.of("held", "stalled")) {
       assertThat(node.waiting(sender)).as(sender).isEqualTo(2);
     }
     assertThat(get(node.cluster.heldPairs())).map(StalledPair::from).containsExactly("held");
@@ -116,6 +117,7 @@ class ReleasedPairsTest {
         .isInstanceOfSatisfying(
             Rejection.class, no -> assertThat(no.cause()).isEqualTo(RejectCause.KEY_SUSPENDED));
     assertThat(node.suspension("aborted")).isPresent();
+    awaitShelf(node, "late", "w1", "w2");
   }
 
   private static void assertMarks(DepotNode node, String from, long sent, Stage stage) {
@@ -124,7 +126,6 @@ class ReleasedPairsTest {
   }
 
   private static void assertGoesOn(DepotNode node, int level) {
-    awaitShelf(node, "late", "w1", "w2");
     PATIENTLY.untilAsserted(() -> node.run(new Open("aborted")));
     for (String sender : ENDED) {
       PATIENTLY.untilAsserted(() -> assertMarks(node, sender, 0, Stage.ABSENT));

@@ -25,7 +25,6 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.internal.commands.stream.OpenStreams;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.snapshot.TimerLimit;
 
@@ -92,8 +91,7 @@ public final class LeaderWorkers {
     this.timers = timers;
     this.settings = settings;
     this.replicas = replicas;
-    boolean standsStill = BackgroundWork.isOff(context.getSystem().settings().config());
-    this.work = standsStill ? any -> Behaviors.stopped() : work;
+    this.work = work;
     this.draining = draining;
     this.leaderships = Leaderships.get(context.getSystem());
   }

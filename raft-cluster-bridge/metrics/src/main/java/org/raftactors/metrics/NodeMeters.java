@@ -71,6 +71,10 @@ final class NodeMeters {
                 .orElse(Double.NaN));
     ArchiveMeters.register(meters, system);
     meters.gauge(
+        "raft.cluster.held",
+        "1 while a restored or recovered cluster waits for the command resume",
+        () -> node.cluster().isHeld() ? 1 : 0);
+    meters.gauge(
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",
         () -> node.cluster().movingPartitions());

@@ -192,6 +192,7 @@ class StatementsTest {
       Restore.restore(file, nodes.directory(node));
     }
     found();
+    RaftNode.get(nodes.system(1)).cluster().resume().toCompletableFuture().join();
   }
 
   private void found() {

@@ -28,6 +28,7 @@ import org.raftactors.cluster.internal.map.rollback.KnownMark;
 import org.raftactors.cluster.internal.map.rollback.StoreNews;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.RestoreHold;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.backup.Restoration;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
@@ -135,7 +136,9 @@ final class Entering {
   private static String randomId(ActorSystem<?> system, Restoration backup) {
     String id = ProcessEnvironment.of(system).randomUuid().toString();
     id = id.substring(0, id.length() - backup.family().length()) + backup.family();
-    return backup.origin().isEmpty() ? id : NodeRecord.idOfRestored(id, backup.isEven());
+    return backup.origin().isEmpty()
+        ? id
+        : RestoreHold.idOfRestored(NodeRecord.idOfRestored(id, backup.isEven()));
   }
 
   NodeIdentity identity() {

@@ -28,8 +28,7 @@ final class FoundingCheck {
 
   /** Gives the reason against an empty cluster, or an empty text. It never fails or hangs. */
   static CompletableFuture<String> begin(ActorSystem<?> system, NodeIdentity own) {
-    // The check only reads, so it also protects a node whose background work is off.
-    ArchiveSettings settings = ArchiveSettings.read(system.settings().config(), false);
+    ArchiveSettings settings = ArchiveSettings.read(system.settings().config());
     if (!settings.isOn() || settings.foundingCheck().isZero()) {
       return CompletableFuture.completedFuture("");
     }

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.map.system.RestoreHold;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
@@ -176,7 +176,8 @@ public final class ClusterRecovery {
         new RecoveryPlanner(survivors.stream().map(SurvivorReport::contents).toList());
     String id =
         Plan.PREFIX
-            + HexFormat.of().toHexDigits(ProcessEnvironment.ofCaller().secureRandom().nextLong());
+            + RestoreHold.digitsOfRecovered(
+                ProcessEnvironment.ofCaller().secureRandom().nextLong());
     return new RecoveryPlan(planner.plan(planner.kind().endOf(id), acceptedLosses));
   }
 

@@ -148,7 +148,9 @@ class MachineTestKitCallsTest {
                 "ask",
                 Request.class,
                 (call, request) ->
-                    first.isDone() ? CompletableFuture.completedStage(new Told("a", "paid")) : first));
+                    first.isDone()
+                        ? CompletableFuture.completedStage(new Told("a", "paid"))
+                        : first));
     kit.run(new Ask("a", "x", 600));
     kit.advance(Duration.ofMinutes(5));
 

@@ -154,6 +154,7 @@ class ShopIT {
     shop = awaitReady(run(List.of("bash", "-c", "exec " + printed.next())));
 
     assertThat(outputOf(printed.next())).contains("{\"tea\": 1}");
+    succeed(printed.next());
     assertThat(printed).isExhausted();
     shoppers.checkRestoredTo(point);
     sell("plum");

@@ -22,7 +22,7 @@ import org.raftactors.examples.process.NodeProcess;
  * outlasts the deadline of a charge, a split, and the deployment of another price. The cluster is
  * then restored to an earlier point, which undoes subscriptions and renewals that were charged. It
  * starts when the provider has forgotten their idempotency keys. The callers repeat their undone
- * requests, and the operator runs {@code resume-calls}.
+ * requests, and the operator runs {@code resume}.
  *
  * <p>The run checks these promises:
  *
@@ -161,16 +161,16 @@ final class BillingChaos {
     restore.start();
     load.repeatSinceMark();
     waiting.require(
-        "explain to name resume-calls",
-        () -> client.get(asked, "/cluster/explain").body().contains("resume-calls"));
+        "explain to name resume",
+        () -> client.get(asked, "/cluster/explain").body().contains("cluster-held"));
     waiting.pass(5_000); // A new leader would have waited four seconds before its first attempts.
     callsWhileHeld = provider.requests() - before;
     if (callsWhileHeld > 0) {
-      findings.violation("the provider got " + callsWhileHeld + " requests before resume-calls");
+      findings.violation("the provider got " + callsWhileHeld + " requests before resume");
     }
 
     say("the calls are resumed");
-    restore.admin("resume-calls", "--nodes", "http://" + asked.host() + ":" + asked.httpPort());
+    restore.resume(asked);
   }
 
   /** Waits for renewals only while there can be some, since customers may leave within a minute. */

@@ -48,6 +48,10 @@ final class Restore {
     waiting.require("the restored nodes to be ready", cluster::allReady);
   }
 
+  void resume(NodeProcess asked) throws IOException, InterruptedException {
+    admin("resume", "--nodes", "http://" + asked.host() + ":" + asked.httpPort());
+  }
+
   /** Runs {@code raft-admin}, which must succeed. */
   void admin(String... arguments) throws IOException, InterruptedException {
     List<String> command = Stream.concat(Stream.of("admin"), Stream.of(arguments)).toList();

@@ -213,6 +213,7 @@ final class WalletChaos {
     var restore = new Restore(options, cluster, root, findings);
     restore.replaceData(cluster.bucket().location(), "latest");
     restore.start();
+    restore.resume(asked);
   }
 
   private Chaos.Result verdict(WalletLoad load) throws IOException {

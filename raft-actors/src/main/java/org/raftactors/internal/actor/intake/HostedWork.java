@@ -17,7 +17,6 @@ import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.commands.apply.HostedProgress;
 import org.raftactors.internal.commands.post.IdLifetime;
 import org.raftactors.internal.commands.recording.Recordings;
-import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 
@@ -39,7 +38,6 @@ public final class HostedWork {
   private final ProposalIntake plain;
   private final Recordings shown;
   private final String persistenceId;
-  private final boolean standsStill;
   private Recordings.@Nullable Replica replica;
 
   public HostedWork(
@@ -58,7 +56,6 @@ public final class HostedWork {
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.plain = plain;
-    this.standsStill = BackgroundWork.isOff(context.getSystem().settings().config());
     this.shown = Recordings.get(context.getSystem());
     this.persistenceId = incarnation.blueprint().spec().persistenceId();
     this.recording =
@@ -135,7 +132,7 @@ public final class HostedWork {
     intake.stepEnded(now);
     HostedProgress progress = progress();
     recording.follow(progress, now);
-    if (holdsTimers || standsStill || recording.lacksLevel()) {
+    if (holdsTimers || recording.lacksLevel()) {
       timers.stop();
     } else {
       timers.advance(Math.min(progress.nextDueMillis(), host.scheduledMillis()), now);

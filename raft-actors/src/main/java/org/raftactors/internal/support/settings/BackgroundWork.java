@@ -10,14 +10,9 @@ public final class BackgroundWork {
 
   private BackgroundWork() {}
 
-  /** Tells whether the library must change neither the state nor other systems by itself. */
-  public static boolean isOff(Config config) {
-    return !SettingsReader.of(config, PATH).flag("enabled");
-  }
-
   /** Tells whether the handlers of calls must not run. */
   public static boolean forbidsCalls(Config config) {
-    return !SettingsReader.of(config, PATH).flag("calls") || isOff(config);
+    return !SettingsReader.of(config, PATH).flag("calls");
   }
 
   /** Returns the quiet time before each step of forgetting a pair, or nothing if pairs are kept. */

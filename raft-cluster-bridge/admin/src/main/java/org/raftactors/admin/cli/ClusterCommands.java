@@ -81,9 +81,9 @@ final class ClusterCommands {
             "raise-level?level=" + level, "the cluster may write the formats of level " + level);
   }
 
-  @Command(name = "resume-calls")
-  static boolean resumeCalls(@Mixin Target.Json target) throws InterruptedException {
-    return new ClusterCommands(target).change("resume-calls", "the cluster may attempt its calls");
+  @Command(name = "resume")
+  static boolean resume(@Mixin Target.Json target) throws InterruptedException {
+    return new ClusterCommands(target).change("resume", "the cluster is resumed");
   }
 
   /** Returns an argument if it is a node id. */

@@ -19,8 +19,9 @@ import picocli.CommandLine.Option;
 final class Commands {
 
   /** Follows each step that prepares a new cluster with old state. */
-  static final String CALLS_ARE_HELD =
-      "if the application makes calls, the new cluster attempts none until you run resume-calls";
+  static final String CLUSTER_IS_HELD =
+      "the new cluster runs no calls, projections, leader work, log archive or periodic backups"
+          + " until you run resume";
 
   private final NodeClient client = new NodeClient();
   private final TextOutput output;
@@ -133,7 +134,7 @@ final class Commands {
         "once this is done for every initial node, start them all, this time with"
             + " raft-actors.node.bootstrap = on");
     output.say("the cluster gets a new id, so first give its periodic backups a new location");
-    output.say(CALLS_ARE_HELD);
+    output.say(CLUSTER_IS_HELD);
     output.print(contents);
     return true;
   }

@@ -85,7 +85,7 @@ final class RecoverCommand {
           output,
           "recovered: start the node as before, then let new nodes join; periodic backups and a"
               + " standby need new directories");
-      say(line, output, Commands.CALLS_ARE_HELD);
+      say(line, output, Commands.CLUSTER_IS_HELD);
     }
     return confirmed;
   }
@@ -184,7 +184,7 @@ final class RecoverCommand {
               + " is applied here; once it is on each of "
               + plan.survivors()
               + ", start them as before");
-      output.say(Commands.CALLS_ARE_HELD);
+      output.say(Commands.CLUSTER_IS_HELD);
     }
     return true;
   }

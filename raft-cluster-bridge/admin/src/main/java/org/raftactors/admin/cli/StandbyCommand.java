@@ -162,7 +162,7 @@ final class StandbyCommand {
       output.say(
           "promote every other initial node with --backup %.16s, then start them all as for a first start, with %s partitions"
               .formatted(label.id(), label.partitions()));
-      output.say(Commands.CALLS_ARE_HELD);
+      output.say(Commands.CLUSTER_IS_HELD);
     }
     return true;
   }

@@ -41,7 +41,7 @@ final class NodeRoutes {
         path("drain", () -> post(() -> change(node::drain))),
         path("undrain", () -> post(() -> change(node::undrain))),
         path("raise-level", () -> post(this::raiseLevel)),
-        path("resume-calls", () -> post(this::resumeCalls)),
+        path("resume", () -> post(this::resume)),
         path("replicate", () -> post(this::replicate)));
   }
 
@@ -73,10 +73,9 @@ final class NodeRoutes {
                 .thenApply(change -> answer(Reports.object().put("level", given.level()), change)));
   }
 
-  private Route resumeCalls() {
+  private Route resume() {
     return Parameters.answer(
-        List.of(),
-        given -> node.resumeCalls().thenApply(change -> answer(Reports.object(), change)));
+        List.of(), given -> node.resume().thenApply(change -> answer(Reports.object(), change)));
   }
 
   private Route nodes() {

@@ -106,6 +106,6 @@ interface OperatedNode {
   /** Raises the cluster's format level. */
   CompletionStage<ClusterChange> raiseLevel(int level);
 
-  /** Lets a restored or recovered cluster attempt its calls. */
-  CompletionStage<ClusterChange> resumeCalls();
+  /** Ends the hold of a restored or recovered cluster. */
+  CompletionStage<ClusterChange> resume();
 }

@@ -41,7 +41,8 @@ record PointRoutes(ActorSystem<?> system) {
                     AdminRoutes.error(
                         StatusCodes.SERVICE_UNAVAILABLE,
                         "rejected",
-                        "this node does not run, or raft-actors.log-archive names no place")));
+                        "this node does not run, its cluster is held until `resume`, or"
+                            + " raft-actors.log-archive names no place")));
   }
 
   private static HttpResponse stream(PointRequest request, long seconds) {

@@ -172,7 +172,7 @@ final class RunningNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<ClusterChange> resumeCalls() {
-    return node.cluster().resumeCalls();
+  public CompletionStage<ClusterChange> resume() {
+    return node.cluster().resume();
   }
 }

@@ -257,9 +257,9 @@ class AdminToolTest {
     assertThat(out()).isEqualTo("{\"node\":\"n2\",\"accepted\":true}\n");
     assertThat(admin("stay", "--nodes", node, "n2")).isZero();
     assertThat(admin("replicate", "5")).isZero();
-    assertThat(admin("resume-calls")).isZero();
+    assertThat(admin("resume")).isZero();
     assertThat(fake.changes)
-        .containsExactly("drain n2", "undrain n2", "stay n2", "replicate 5", "resume-calls");
+        .containsExactly("drain n2", "undrain n2", "stay n2", "replicate 5", "resume");
   }
 
   @Test

@@ -302,7 +302,7 @@ class AdminRoutesTest {
         "leave?node=n2&force=yes | parameter force is 'yes', but must be true or false",
         "raise-level?level=new | parameter level is 'new', but must be the number",
         "replicate | parameter factor is missing",
-        "resume-calls?kind=mail | kind",
+        "resume?kind=mail | kind",
         "replicate?factor=-1 | parameter factor is '-1', but must be a number"
       })
   void badRequests_changeNothing(String request, String message) throws Exception {

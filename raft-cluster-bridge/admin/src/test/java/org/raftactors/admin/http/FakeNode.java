@@ -308,8 +308,8 @@ public final class FakeNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<ClusterChange> resumeCalls() {
-    return changed("resume-calls");
+  public CompletionStage<ClusterChange> resume() {
+    return changed("resume");
   }
 
   private CompletionStage<ClusterChange> changed(String request) {

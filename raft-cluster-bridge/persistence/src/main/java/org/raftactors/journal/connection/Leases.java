@@ -8,6 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -17,13 +19,16 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.ClusterAge;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.journal.lease.CoordinatorLease;
 import org.raftactors.journal.lease.LeaseAnswer;
 import org.raftactors.journal.lease.LeaseCommand;
@@ -63,6 +68,7 @@ public final class Leases implements Extension, LeasePort {
   private final ExecutionContextExecutor timers;
   private final boolean isNode;
   private final Map<LeaseTimes, LeaseKeeper> keepers = new ConcurrentHashMap<>();
+  private final AtomicReference<@Nullable Long> firstAnswer = new AtomicReference<>();
   private @Nullable RaftClient<LeaseCommand, String, LeaseAnswer> client;
 
   private Leases(ActorSystem<?> system) {
@@ -186,9 +192,33 @@ public final class Leases implements Extension, LeasePort {
   public CompletionStage<ProposalResult<LeaseAnswer>> propose(
       LeaseCommand command, Duration within) {
     try {
-      return client().propose("", command, within);
+      return client()
+          .propose("", command, within)
+          .thenApply(result -> unlessTooEarly(command, result));
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
+  }
+
+  /**
+   * Withholds a grant while a lease of the cluster before a restore or a recovery may last. That
+   * cluster had stopped when this one first answered, and when this one was resumed.
+   */
+  private ProposalResult<LeaseAnswer> unlessTooEarly(
+      LeaseCommand command, ProposalResult<LeaseAnswer> result) {
+    if (result instanceof ProposalResult.Committed<LeaseAnswer> committed
+        && command instanceof LeaseCommand.Acquire acquire) {
+      long now = nanoTime();
+      long knownFor = now - firstAnswer.updateAndGet(first -> first == null ? now : first);
+      long oldest = ProcessEnvironment.of(system).currentTimeMillis() - acquire.millis();
+      if (committed.result() instanceof LeaseAnswer.Granted
+          && knownFor < TimeUnit.MILLISECONDS.toNanos(acquire.millis())
+          && ClusterAge.mayHaveBegunAfter(client(), oldest)) {
+        throw new LeaseException(
+            "the cluster comes from a restore or a recovery, and waits one heartbeat-timeout for"
+                + " the leases of the old cluster to end. Try again");
+      }
+    }
+    return result;
   }
 }

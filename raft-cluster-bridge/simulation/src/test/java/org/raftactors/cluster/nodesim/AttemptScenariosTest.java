@@ -402,16 +402,13 @@ class AttemptScenariosTest {
   }
 
   @Test
-  void eitherSetting_stopsAttempts() {
-    for (String setting : List.of("enabled", "calls")) {
-      settings.put("raft-actors.background-work." + setting, false);
-      start(1);
-      charge("a");
-      cluster.pass(10);
-      assertThat(tried).isEmpty();
-      assertThat(causes()).containsExactly(Cause.SWITCHED_OFF);
-      settings.remove("raft-actors.background-work." + setting);
-    }
+  void setting_stopsAttempts() {
+    settings.put("raft-actors.background-work.calls", false);
+    start(1);
+    charge("a");
+    cluster.pass(10);
+    assertThat(tried).isEmpty();
+    assertThat(causes()).containsExactly(Cause.SWITCHED_OFF);
   }
 
   private static CompletionStage<String> pay(String key) {

@@ -80,11 +80,6 @@ class FoundingCheckTest {
       startWithoutData(cluster, cluster.site.machines());
       assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");
 
-      cluster.node(1).settings().put("raft-actors.background-work.enabled", "off");
-      startWithoutData(cluster, cluster.site.machines());
-      assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");
-      cluster.node(1).settings().remove("raft-actors.background-work.enabled");
-
       store.intact().unlisted = any -> true;
       startWithoutData(cluster, cluster.site.machines());
       assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");

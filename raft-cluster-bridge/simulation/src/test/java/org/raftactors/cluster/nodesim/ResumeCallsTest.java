@@ -81,12 +81,14 @@ class ResumeCallsTest {
       ApplicationScenariosTest.replaceByRestored(cluster, old, 1);
       cluster.start().pass(10);
 
-      assertThat(resume(cluster))
-          .isInstanceOf(ClusterChange.Refused.class)
-          .asString()
-          .contains("raise-level 8");
-      assertThat(raise(cluster)).isEqualTo(ACCEPTED);
       assertHeldUntilResumed(cluster);
+      assertThat(cluster.any().node().cluster().level()).isLessThan(8);
+
+      // Release 0.8.0 knows only this note of a resumption.
+      assertThat(raise(cluster)).isEqualTo(ACCEPTED);
+      assertThat(resume(cluster)).isEqualTo(ACCEPTED);
+      var state = cluster.any().state();
+      assertThat(state.map().hasResumedCalls(state.clusterId())).isTrue();
     }
   }
 
@@ -110,7 +112,7 @@ class ResumeCallsTest {
   }
 
   private static ClusterChange resume(ApplicationCluster cluster) {
-    return cluster.ask(node -> node.cluster().resumeCalls());
+    return cluster.ask(node -> node.cluster().resume());
   }
 
   private static List<Boolean> holds(ApplicationCluster cluster) {

@@ -42,7 +42,7 @@ class RestoreChecklistTest {
   void checklist_coversEachFeatureAndEndsEachProcedure() throws IOException {
     assertThat(checklist())
         .contains("(feeds.md#restores", "(streams.md#streams", "(streams.md#leader-work")
-        .contains("(requests.md#reads", "(lease.md", "`raft-admin resume-calls`")
+        .contains("(requests.md#reads", "`raft-admin resume`")
         .contains("`raft-admin calls", "`raft-admin cancel-calls", "`raft-admin pause-calls")
         .contains("(disks.md", "(without-recording.md", "(stuck.md", "(#reset-your-projections");
     for (String procedure :
@@ -82,6 +82,7 @@ class RestoreChecklistTest {
       assertThat(done(cluster.get("n4").started()).clusterId()).isNotEqualTo(oldId);
       assertThat(cluster.read("n4", "a", ReadLevel.LINEARIZABLE)).isEqualTo("saved");
       cluster.put("n1", "a", "new");
+      done(cluster.get("n1").node().cluster().resume());
       Awaitility.await()
           .atMost(LONG)
           .untilAsserted(() -> assertThat(place).isDirectoryContaining("glob:**.ok"));

@@ -65,7 +65,6 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final Tenancy tenancy;
   private final boolean takesBatches;
-  private final boolean standsStill;
   private final HostTasks tasks;
   private final BooleanSupplier leads;
   private final Optional<Duration> forgetsAfter;
@@ -99,7 +98,6 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     this.tenancy = start.tenancy();
     this.takesBatches = start.traits().takesBatches();
     this.tasks = tasks;
-    this.standsStill = BackgroundWork.isOff(actor.getSystem().settings().config());
     this.forgetsAfter = BackgroundWork.forgetPairsAfter(actor.getSystem().settings().config());
     this.leads = leads;
   }
@@ -128,7 +126,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
       shell.tell(ShellMessage.UsesMessages.INSTANCE);
     }
-    if (held || standsStill || !leads()) {
+    if (held || !leads()) {
       pause();
       return;
     }

@@ -37,11 +37,10 @@ final class CallLog {
       case HELD ->
           "this node has not caught up with the system partition since its start, or the cluster"
               + " comes from a restore or a recovery. Run `explain` to learn which. In the second"
-              + " case, check them with `calls`, and then run `resume-calls`";
+              + " case, check them with `calls`, and then run `resume`";
       case PAUSED -> "an operator has paused this kind. Run `unpause-calls KIND`";
       case SWITCHED_OFF ->
-          "the settings switch calls off. Restart with raft-actors.background-work.enabled and"
-              + " raft-actors.background-work.calls set to on";
+          "the settings switch calls off. Restart with raft-actors.background-work.calls set to on";
       case OUTCOMES_WAIT ->
           "too many outcomes have not reached their keys. If the keys refuse them, `stalled-pairs`"
               + " lists them, so deploy a fix";

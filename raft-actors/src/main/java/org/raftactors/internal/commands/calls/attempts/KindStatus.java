@@ -46,7 +46,7 @@ public record KindStatus(
     PAST_DEADLINE,
     /** The cluster was restored or recovered, or the node does not know yet that it was not. */
     HELD,
-    /** A setting of {@code raft-actors.background-work} is off. */
+    /** The setting {@code raft-actors.background-work.calls} is off. */
     SWITCHED_OFF,
     /** An operator has paused the kind. */
     PAUSED,

@@ -1,6 +1,5 @@
 package org.raftactors.internal.commands.calls.attempts;
 
-import java.util.ArrayDeque;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -107,13 +107,13 @@ class CallLogTest {
 
     assertThat(linesAbout("fax"))
         .satisfiesExactly(
-            line -> assertThat(line).contains("p7", "`resume-calls`"),
+            line -> assertThat(line).contains("p7", "`resume`"),
             line -> assertThat(line).contains("`unpause-calls"),
             line -> assertThat(line).contains("suspended", "`explain`"));
   }
 
   @Test
-  void outcomeAfterATimeout_endsNoCall_evenWithoutACommand() {
+  void outcomeAfterATimeout_endsNoCall_whenItHasNoCommand() {
     var first = new CompletableFuture<@Nullable String>();
     var answers = new ArrayDeque<>(List.of(first, new CompletableFuture<@Nullable String>()));
     var partition = leader("late", (call, request) -> answers.remove().minimalCompletionStage());

@@ -34,7 +34,7 @@ class OverdueAttemptsTest {
   }
 
   @Test
-  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeout_andItsOutcomeIsDiscarded() {
+  void stageThatNeverEnds_isRepeatedAMinuteAfterItsTimeoutAndDecidesNothing() {
     CompletableFuture<String> answer = new CompletableFuture<>();
     node.provider = key -> node.tries.size() == 1 ? answer.minimalCompletionStage() : refuse(key);
     partition.lead().call(CHARGE, "a");

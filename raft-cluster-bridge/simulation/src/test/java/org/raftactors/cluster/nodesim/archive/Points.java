@@ -51,6 +51,9 @@ final class Points implements FaultyStore.Observer {
   @Override
   public void puts(Machine by, String name, byte[] content) {
     ClusterHistory history = site.part(Clusters.class).of(by.name());
+    if (history.chronicle().money().calls().isHeld()) {
+      world.fail("hold", by + " stores " + name + ", although nobody has resumed its cluster");
+    }
     if (!name.contains(".segment.")) {
       world.count(FaultyStore.isPointer(name) ? "archive: pointer" : "archive: base");
       return;

@@ -20,7 +20,8 @@ import org.raftactors.testkit.actors.SlicedTask;
 /**
  * The handlers of one process. They judge that its node keeps to the places of a kind, runs no call
  * twice at a time, and interrupts an attempt at its timeout or deadline. After an interrupt, they
- * return an outcome that must never arrive, and after that of a stop they return only such outcomes.
+ * return an outcome that must never arrive, and after that of a stop they return only such
+ * outcomes.
  */
 final class Handlers {
 

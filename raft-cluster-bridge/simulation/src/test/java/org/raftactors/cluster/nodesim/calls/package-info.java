@@ -4,8 +4,8 @@
  *
  * <p>In three quarters of the recording runs, accounts make calls, with and without deadlines, and
  * cancel some. Some outcomes are null, and some make a further call. The operators of all clusters
- * call {@code resumeCalls} at any time, and half of them only at the end of the run. In half of
- * these runs, a {@code CallOperator} pauses kinds and cancels calls. In a third, kinds have a rate.
+ * call {@code resume} at any time, and half of them only at the end of the run. In half of these
+ * runs, a {@code CallOperator} pauses kinds and cancels calls. In a third, kinds have a rate.
  *
  * <p>{@code Handlers} judges the places and timeouts of each node, and {@code Starts} the rate and
  * the pauses of each cluster. {@code CallHistory} judges which calls are attempted, and how each

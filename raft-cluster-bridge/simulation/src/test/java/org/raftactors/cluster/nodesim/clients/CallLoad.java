@@ -21,7 +21,6 @@ import org.raftactors.cluster.nodesim.money.CallHistory.Call;
 import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Lets the accounts of one cluster make and cancel calls, and resumes the calls as its operator. It
@@ -136,8 +135,8 @@ public final class CallLoad {
 
   private CompletableFuture<?> resume() {
     history.resumed();
-    calls.world.trace().add("operator", "resumeCalls in cluster " + calls.chronicle.cluster());
-    return ask(RaftCluster::resumeCalls)
+    calls.world.trace().add("operator", "resume in cluster " + calls.chronicle.cluster());
+    return ask(RaftCluster::resume)
         .thenAccept(
             change ->
                 change
@@ -170,17 +169,15 @@ public final class CallLoad {
     operator.ifPresent(CallOperator::finish);
     if (history.isHeld()) {
       demand(
-          "explain does not ask for resume-calls",
-          all -> all.stream().anyMatch(each -> each.remedy().contains("resume-calls")));
+          "explain does not ask for resume",
+          all -> all.stream().anyMatch(each -> each.remedy().contains("`resume`")));
       calls.world.count(HOLD_EXPLAINED);
     }
     if (history.mayBeHeld()) {
       demandResumption();
     }
     var unused = demandDrain(backups);
-    if (history.mayBeHeld()) {
-      return;
-    } else if (mayCall && endsWithAnOutage) {
+    if (mayCall && endsWithAnOutage) {
       demandAnOutagesFinding();
       unused = demandDrain(backups);
     }
@@ -223,17 +220,12 @@ public final class CallLoad {
   private void demandResumption() {
     for (long end = calls.world.now() + PATIENCE.toNanos(); calls.world.now() < end; ) {
       calls.await(resume()::isDone, ANSWER);
-      if (!history.mayBeHeld() || (history.perhapsPending().isEmpty() && !hasTheLevel())) {
+      if (!history.mayBeHeld()) {
         return;
       }
       calls.world.runFor(Duration.ofSeconds(2));
     }
-    fail("resumeCalls does not succeed, although everything has healed");
-  }
-
-  private boolean hasTheLevel() {
-    NodeProcess at = calls.anyNode();
-    return at == null || Feature.CALLS.isIn(at.node().cluster().level());
+    fail("resume does not succeed, although everything has healed");
   }
 
   private void demandAnOutagesFinding() {

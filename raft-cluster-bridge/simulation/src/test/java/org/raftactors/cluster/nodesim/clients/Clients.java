@@ -23,6 +23,8 @@ import org.raftactors.RejectCause;
 import org.raftactors.Token;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.judges.CallOrder;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
@@ -76,6 +78,7 @@ public final class Clients {
   private final Optional<Flows> flows;
   private final Bursts bursts;
   private final Waits waits;
+  private final Resumption resumption;
   private final RandomGenerator bounds;
   private final List<Projection> projections = new ArrayList<>();
   private boolean loading;
@@ -119,6 +122,10 @@ public final class Clients {
                 ? List.of(this::write, this::write, this::writeInSession, this::writeInOrder)
                 : List.of(this::write));
     this.waits = new Waits(calls, settings, this::write);
+    // The judges of the archive and of the outbox expect progress in each calm.
+    boolean mayStayHeld =
+        WithCalls.isIn(settings) && letters.isEmpty() && !settings.containsKey(WithArchive.SETTING);
+    this.resumption = new Resumption(calls, !mayStayHeld);
     this.bounds = world.random("bounds of stale reads in " + chronicle.cluster());
     for (int left = random.nextInt(3); left > 0; left--) {
       projections.add(new Projection(calls, partitions, anyKey()));
@@ -142,6 +149,7 @@ public final class Clients {
   public void finish() {
     waits.demandAnswers();
     payments.ifPresent(Payments::finish);
+    resumption.finish();
     calls.remotes.finish(this::writeAndRead);
     waits.endPolling();
     letters.ifPresent(Letters::finish);

@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.clients;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ abstract class MovingProjection implements OffsetStore<Map<String, String>> {
   final RandomGenerator random;
   Map<String, String> values = new TreeMap<>();
   String offset = "";
+  private final Map<NodeProcess, RaftProjection<?, ?, ?, ?>> made = new HashMap<>();
   private @Nullable Started started;
   private boolean finishing;
 
@@ -52,6 +54,7 @@ abstract class MovingProjection implements OffsetStore<Map<String, String>> {
         && (finishing || random.nextInt(40) > 0)) {
       return;
     }
+    made.keySet().removeIf(each -> !each.process().isAlive());
     if (old != null) {
       calls.world.after(
           Duration.ofMillis(random.nextInt(3_000)),
@@ -68,7 +71,9 @@ abstract class MovingProjection implements OffsetStore<Map<String, String>> {
   private void start(Started mine) {
     if (!mine.at.isStopping()) {
       RaftProjection.Running runner =
-          projection(mine.at).withBatchSize(1 + random.nextInt(8)).start(mine.at.system());
+          made.computeIfAbsent(mine.at, this::projection)
+              .withBatchSize(1 + random.nextInt(8))
+              .start(mine.at.system());
       calls.watch(runner.whenEnded().toCompletableFuture());
       mine.runner.complete(runner);
     }
@@ -76,6 +81,9 @@ abstract class MovingProjection implements OffsetStore<Map<String, String>> {
 
   @Override
   public String load(String projection) {
+    if (calls.chronicle.money().calls().isHeld()) {
+      calls.world.fail("hold", this + " uses its store, although nobody has resumed its cluster");
+    }
     return offset;
   }
 

@@ -21,7 +21,7 @@ record CallClaims(Site site, Machine asked) {
     Money money = site.part(Clusters.class).money();
     CallHistory history = money.calls();
     String text = finding.text();
-    boolean asksForResumption = finding.remedy().contains("resume-calls");
+    boolean asksForResumption = finding.remedy().contains("`resume`");
     if (!WithCalls.isIn(asked.settings())
         || hasAnImpossibleCause(text)
         || (asksForResumption && !history.isInherited())) {

@@ -23,6 +23,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.operator.Advice;
@@ -57,6 +58,12 @@ final class Claims {
 
     refute("host-unresolved second-journal of-later-release", (claims, finding) -> true);
     refute("pekko-member-stuck", (claims, finding) -> !claims.hasTwoMembersAtOneAddress());
+    refute(
+        "cluster-held",
+        (claims, finding) -> {
+          CallHistory history = claims.site.part(Clusters.class).money().calls();
+          return !history.isInherited() || (!history.mayBeHeld() && claims.isAllWell());
+        });
     refute("log-time-ahead", (claims, finding) -> !claims.site.hasHadAClockJump());
     refuteAt("waiting-commands-unchecked", Claims::isWell);
     refuteAt("waiting-commands-unreadable", Claims::isWell);

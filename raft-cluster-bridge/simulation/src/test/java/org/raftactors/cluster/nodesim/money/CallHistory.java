@@ -297,10 +297,12 @@ public final class CallHistory {
   }
 
   /**
-   * Returns an outcome that must not end its call, because its attempt was interrupted. If a null outcome ends it, the call stays owed, which fails the run later.
+   * Returns an outcome that must not end its call, because its attempt was interrupted. If a null
+   * outcome ends it, the call stays owed, which fails the run later.
    */
   public Optional<Order> answerAfterAnInterrupt(Order order) {
-    return Optional.of(order.outcome(INTERRUPTED)).filter(any -> !order.id().endsWith(Order.SILENT));
+    return Optional.of(order.outcome(INTERRUPTED))
+        .filter(any -> !order.id().endsWith(Order.SILENT));
   }
 
   private void mayEndWithoutCommand(Call call) {

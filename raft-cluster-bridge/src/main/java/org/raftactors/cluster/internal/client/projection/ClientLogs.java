@@ -20,6 +20,7 @@ import org.raftactors.cluster.internal.client.ClientHost;
 import org.raftactors.cluster.internal.client.group.GroupDirectory;
 import org.raftactors.cluster.internal.client.group.GroupId;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.RestoreHold;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
@@ -64,6 +65,11 @@ public final class ClientLogs implements ProjectedLogs {
     return only.orElseGet(() -> host.map().partitions().at(host.keys().position(projection))).id();
   }
 
+  /** Returns the name of the client's group, or nothing if it is a client of nodes. */
+  List<String> group() {
+    return cluster instanceof GroupDirectory ? cluster.clusterIds() : List.of();
+  }
+
   MappedPartition ownerOf(long position) {
     return only.orElseGet(() -> host.routes().map().partitions().at(position));
   }
@@ -80,9 +86,14 @@ public final class ClientLogs implements ProjectedLogs {
         : partition.application().equals(application) && !(ofRows && isByName);
   }
 
+  /** Returns what a restore or a recovery holds back, once the client knows its cluster. */
+  public RestoreHold hold() {
+    return new RestoreHold(cluster.restoredCluster().orElse(""), cluster.routes().map());
+  }
+
   @Override
   public Optional<Lineage> lineage() {
-    if (!started && !engine.isStarted()) {
+    if (!started && (!engine.isStarted() || hold().holdsWork())) {
       return Optional.empty();
     }
     started = true;

@@ -13,7 +13,10 @@ import org.raftactors.Token;
 /** What a runner needs from the client that it runs on. Thread-safe, and no method blocks. */
 public interface ProjectedLogs {
 
-  /** Returns the present map, or nothing while the client does not know its cluster. */
+  /**
+   * Returns the present map, or nothing while the client does not know its cluster, or that is
+   * held.
+   */
   Optional<Lineage> lineage();
 
   /** Identifies the cluster, once {@link #lineage} is known. */

@@ -39,7 +39,6 @@ import org.raftactors.internal.commands.stream.FollowedPage;
 import org.raftactors.internal.commands.stream.LogFeed;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -153,23 +152,7 @@ public final class Runner {
   /** Returns the behavior of a runner. Its only message from outside is {@link #STOP}. */
   public static Behavior<Runnable> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            BackgroundWork.isOff(context.getSystem().settings().config())
-                ? idle(setup)
-                : Behaviors.withTimers(timers -> new Runner(setup, context, timers).begin()));
-  }
-
-  /** Only waits for its stop, because the store may belong to the cluster that was copied. */
-  private static Behavior<Runnable> idle(Setup setup) {
-    return Behaviors.receive(Runnable.class)
-        .onMessageEquals(STOP, Behaviors::stopped)
-        .onSignal(
-            PostStop.class,
-            signal -> {
-              setup.ended().complete(Done.getInstance());
-              return Behaviors.same();
-            })
-        .build();
+        context -> Behaviors.withTimers(timers -> new Runner(setup, context, timers).begin()));
   }
 
   private Behavior<Runnable> begin() {
@@ -216,7 +199,8 @@ public final class Runner {
 
   private void tick() {
     if (setup.logs().lineage().isEmpty()) {
-      delay.hindered("its client has not found the cluster or the application");
+      delay.hindered(
+          "its client has not found the cluster or the application, or the cluster is held");
     } else if (!offset.unread().isEmpty() || offset.isCopying()) {
       delay.hindered("it is being rebuilt");
     }
@@ -364,9 +348,8 @@ public final class Runner {
           } else {
             throttled.warn(
                 "another runner has advanced projection {}, so this runner skips those commands."
-                    + " That is harmless while a runner moves to another process. But two different"
-                    + " projections need different names, or each misses the commands that the"
-                    + " other has handled",
+                    + " That is harmless while a runner moves to another process. If it goes on,"
+                    + " check that no other program has a projection with this name",
                 setup.name());
             pause();
           }

@@ -114,6 +114,10 @@ final class ArchiveDuties {
     if (!state.started().isDone() || state.stopped().isDone()) {
       quietSince = process.nanoTime(); // The wait for the other nodes is no reason to warn.
       return;
+    } else if (state.isHeld()) {
+      quietSince = process.nanoTime();
+      watch.waitsFor("the cluster comes from a restore or a recovery, and is held until `resume`");
+      return;
     }
     warnIfPointsLack();
     state.deferred().needAll(); // A replica that has not started has no log end.

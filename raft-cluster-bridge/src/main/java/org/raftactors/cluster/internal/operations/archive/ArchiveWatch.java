@@ -61,10 +61,11 @@ public final class ArchiveWatch implements Extension {
     pointAt = process.nanoTime();
   }
 
-  /** Returns this node, if it runs and has an archive. */
+  /** Returns this node, if it runs and has an archive, and its cluster is not held. */
   synchronized Optional<Surroundings> node() {
     return Optional.ofNullable(node)
-        .filter(it -> it.state().started().isDone() && !it.state().stopped().isDone());
+        .filter(it -> it.state().started().isDone() && !it.state().stopped().isDone())
+        .filter(it -> !it.state().isHeld());
   }
 
   synchronized void paused(List<LogEnd> ends) {

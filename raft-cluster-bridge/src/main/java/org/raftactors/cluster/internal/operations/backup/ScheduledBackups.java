@@ -11,7 +11,6 @@ import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Problem;
@@ -29,14 +28,14 @@ public final class ScheduledBackups {
   private ScheduledBackups() {}
 
   /**
-   * Checks the settings now, and takes backups from the start of the node until its stop.
+   * Checks the settings now, and takes backups while the node runs and its cluster is not held.
    *
    * @throws IllegalArgumentException naming the setting that is wrong
    */
   public static void planIfSet(ActorSystem<?> system, NodeState state, NodeBackups backups) {
     var reader = SettingsReader.of(system.settings().config(), "raft-actors.periodic-backups");
     String location = reader.text("directory");
-    if (location.isBlank() || BackgroundWork.isOff(system.settings().config())) {
+    if (location.isBlank()) {
       return;
     }
     Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));
@@ -49,7 +48,10 @@ public final class ScheduledBackups {
                     storeAt(system, reader.path("directory"), location),
                     reader.number("keep"),
                     process.path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work)));
-    var unused = state.started().thenRun(() -> run(system, state, archive, backups, every));
+    var unused =
+        state
+            .started()
+            .runAfterBoth(state.released(), () -> run(system, state, archive, backups, every));
   }
 
   private static BackupStore storeAt(ActorSystem<?> system, String setting, String location) {

@@ -145,7 +145,7 @@ record OwnFacts(
     return CallFacts.of(
         state.routingMap().pausedCalls(),
         Attempts.get(system).status(),
-        state.awaitsResumeOfCalls(state.routingMap()),
+        state.hold(state.routingMap()).holdsCalls(),
         only);
   }
 

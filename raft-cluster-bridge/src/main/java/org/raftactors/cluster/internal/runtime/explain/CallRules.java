@@ -16,7 +16,6 @@ import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.runtime.explain.CallFacts.Backlog;
 import org.raftactors.codec.CodecException;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ShellWord;
 
@@ -27,8 +26,7 @@ record CallRules(Survey survey, Findings findings) {
   private static final Duration LATE = Duration.ofMinutes(1);
 
   private static final String HELD =
-      "The cluster comes from a restore or a recovery, and attempts no call until you resume its"
-          + " calls";
+      "The cluster comes from a restore or a recovery, and attempts no call until you resume it";
 
   private record Advice(String cause, String remedy) {}
 
@@ -174,8 +172,7 @@ record CallRules(Survey survey, Findings findings) {
       case SWITCHED_OFF ->
           new Advice(
               "The leader's settings switch its calls off",
-              "Restart the nodes with raft-actors.background-work.enabled and"
-                  + " raft-actors.background-work.calls set to on.");
+              "Restart the nodes with raft-actors.background-work.calls set to on.");
     };
   }
 
@@ -198,15 +195,9 @@ record CallRules(Survey survey, Findings findings) {
             + " returns, it is cancelled, or its deadline passes.";
   }
 
-  private String howToResume() {
-    String level =
-        survey.map().allows(Feature.RESUMED_CALLS)
-            ? ""
-            : " That needs format level %s.".formatted(Feature.RESUMED_CALLS.level());
+  private static String howToResume() {
     return "The old cluster may have made the same calls, so compare the lost period with the"
-        + " records of the called systems. Then run `resume-calls`, or call"
-        + " RaftCluster.resumeCalls."
-        + level
+        + " records of the called systems. Then run `resume`, or call RaftCluster.resume."
         + " Deadlines pass meanwhile.";
   }
 }

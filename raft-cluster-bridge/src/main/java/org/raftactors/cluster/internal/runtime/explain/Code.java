@@ -162,7 +162,7 @@ enum Code {
   /**
    * Calls to another system have waited for 10 s with a known cause, or for a minute without one.
    * The finding gives their kind, their number, the age of the oldest, one key, its leader and the
-   * cause. After a restore or a recovery, it lasts until `resume-calls`, even if no call waits yet.
+   * cause. After a restore or a recovery, it lasts until `resume`, even if no call waits yet.
    */
   CALLS_WAITING,
   /**
@@ -201,6 +201,12 @@ enum Code {
    * another node since. The finding gives the cause.
    */
   BACKUPS_FAIL,
+  /**
+   * A restore or a recovery has made the cluster, and the node has not learnt of a `resume`. It
+   * runs no calls, projections or leader work, and writes neither a log archive nor periodic
+   * backups.
+   */
+  CLUSTER_HELD,
   /**
    * The cluster has a named application that the node was started without, so the node runs none of
    * its replicas.

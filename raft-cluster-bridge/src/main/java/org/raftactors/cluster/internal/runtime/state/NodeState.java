@@ -30,6 +30,7 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.RestoreHold;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
@@ -83,6 +84,7 @@ public final class NodeState {
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<NodeRefusal> refused = new CompletableFuture<>();
+  private final CompletableFuture<Done> released = new CompletableFuture<>();
   private final CompletableFuture<Done> leaving = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
@@ -237,14 +239,28 @@ public final class NodeState {
 
   /** Tells whether this node must attempt no call. That is so until it knows its cluster, too. */
   public boolean holdsCalls() {
-    return !isMapped() || awaitsResumeOfCalls(routingMap());
+    return !isMapped() || hold(routingMap()).holdsCalls();
   }
 
-  /**
-   * Tells whether a restore or a recovery has made the cluster, and a map still holds its calls.
-   */
-  public boolean awaitsResumeOfCalls(ClusterMap map) {
-    return uneven && !map.hasResumedCalls(clusterId);
+  /** Returns what a restore or a recovery holds back by a map. */
+  public RestoreHold hold(ClusterMap map) {
+    return new RestoreHold(uneven ? clusterId : "", map);
+  }
+
+  /** Tells whether this node knows its cluster, and that cluster must not act outside itself. */
+  public boolean isHeld() {
+    return hold(routingMap()).holdsWork();
+  }
+
+  /** Completes when the node knows its cluster, and that cluster is not held. */
+  public CompletableFuture<Done> released() {
+    return released;
+  }
+
+  private void releaseIfDue() {
+    if (isMapped() && !isHeld()) {
+      released.complete(Done.getInstance());
+    }
   }
 
   /** Tells whether the cluster is known to be even, as {@code NodeRecord.beganEven} defines it. */
@@ -276,6 +292,7 @@ public final class NodeState {
         borrowed = null;
       }
       listeners.changed(next);
+      releaseIfDue();
     }
   }
 
@@ -299,6 +316,7 @@ public final class NodeState {
     if (isNewer) {
       borrowed = whereabouts.map(map::with).orElse(map);
       borrowings.changed(routingMap());
+      releaseIfDue();
     }
     return isNewer;
   }

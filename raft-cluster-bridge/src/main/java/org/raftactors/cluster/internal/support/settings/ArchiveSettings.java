@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.internal.commands.archive.WriteGate;
-import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.settings.SettingsReader;
 
 /**
@@ -28,21 +27,16 @@ public record ArchiveSettings(
   /** The section of the settings. */
   public static final String PATH = "raft-actors.log-archive";
 
-  /** Reads and checks the section. Without background work, the archive is off. */
+  /** Reads and checks the section. */
   public static ArchiveSettings read(Config config) {
-    return read(config, BackgroundWork.isOff(config));
-  }
-
-  /** Reads and checks the section, and leaves out the place if the node must not write to it. */
-  public static ArchiveSettings read(Config config, boolean standsStill) {
     SettingsReader in = SettingsReader.of(config, PATH);
     Duration every = in.duration("every", Duration.ofSeconds(1), Duration.ofSeconds(30));
     String directory = in.text("directory").strip();
     String store = in.text("store").strip();
     var settings =
         new ArchiveSettings(
-            standsStill ? "" : directory,
-            standsStill ? "" : store,
+            directory,
+            store,
             every,
             in.duration("keep", every.multipliedBy(10), Duration.ofDays(400)),
             in.duration("base-every", every, Duration.ofDays(30)),

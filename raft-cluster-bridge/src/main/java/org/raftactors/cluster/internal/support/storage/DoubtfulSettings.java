@@ -68,10 +68,6 @@ public final class DoubtfulSettings {
     mebibytes(PARTITION + "log-kept-for-readers-bytes", 16, "unread entries are deleted");
     mebibytes(PARTITION + "kept-results-bytes", 1, "retries lose their results");
     Predicate<String> isOff = path -> !config.getBoolean(path);
-    check(
-        BackgroundWork.PATH + ".enabled",
-        isOff,
-        "stops scheduled commands, timers, messages, calls, projections, leader work and backups");
     check(store + "sync", isOff, "lets a power cut destroy acknowledged writes");
     check(store + "scrub-after-unclean-stop", isOff, "leaves damage unnoticed after a crash");
     check(NodePlugins.SNAPSHOT + ".snapshot-is-optional", config::getBoolean, "hides damage");

@@ -89,10 +89,10 @@ class CallRulesTest {
 
     tell(1);
     tell(2);
-    assertThat(findings()).singleElement().asString().contains("`resume-calls`", "level 8");
+    assertThat(findings()).singleElement().asString().contains("`resume`");
 
     tell(2, waiting(1, 1, 0, Cause.HELD));
-    assertThat(findings()).singleElement().asString().contains("1 call of", "`resume-calls`");
+    assertThat(findings()).singleElement().asString().contains("1 call of", "`resume`");
   }
 
   private static Waiting waiting(long partition, long count, int seconds, Cause cause) {
