@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -22,6 +23,7 @@ import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.LeaderWork;
 import org.raftactors.cluster.internal.client.projection.ClientLogs;
+import org.raftactors.cluster.internal.client.projection.ProjectionNames;
 import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.cluster.internal.client.projection.Runner;
 import org.raftactors.cluster.internal.client.projection.Target;
@@ -57,12 +59,12 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * The finding names the key of the command that the handler was going through. If the handler has
  * collected the commands of the entry first, it names the keys of all of them.
  *
- * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. A restore or a recovery of
- * that cluster counts as a gap. In any other cluster, the runner changes nothing, and ends with an
- * {@link IllegalArgumentException}. A {@link RaftGroup} whose data was deleted counts as another
- * cluster. A runner asks a group for its id at the start, and whenever a replica is spawned. That
- * appends 13 entries without commands to the log, so the runner waits until the group accepts
- * writes.
+ * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. After a restore or a
+ * recovery, the runner waits for {@link RaftCluster#resume}, and then goes on as after a gap. In
+ * any other cluster, the runner changes nothing, and ends with an {@link IllegalArgumentException}.
+ * A {@link RaftGroup} whose data was deleted counts as another cluster. A runner asks a group for
+ * its id at the start, and whenever a replica is spawned. That appends 13 entries without commands
+ * to the log, so the runner waits until the group accepts writes.
  *
  * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
  * the handler fails. This includes the logs of partitions whose split the projection has not
@@ -215,13 +217,16 @@ public final class RaftProjection<C, Q, R, T> {
     private final ActorRef<Runnable> runner;
     private final CompletableFuture<Done> ended;
     private final AtomicReference<@Nullable Throwable> trouble;
+    private final AtomicBoolean isStopping;
 
     private Running(
         ProcessEnvironment process,
         String name,
         ActorRef<Runnable> runner,
         CompletableFuture<Done> ended,
-        AtomicReference<@Nullable Throwable> trouble) {
+        AtomicReference<@Nullable Throwable> trouble,
+        AtomicBoolean isStopping) {
+      this.isStopping = isStopping;
       this.process = process;
       this.name = name;
       this.runner = runner;
@@ -236,6 +241,7 @@ public final class RaftProjection<C, Q, R, T> {
      *     java.util.concurrent.TimeoutException} if that call has not returned within 30 s
      */
     public CompletionStage<Done> stop() {
+      isStopping.set(true);
       if (!ended.isDone()) {
         runner.tell(Runner.STOP);
       }
@@ -461,7 +467,8 @@ public final class RaftProjection<C, Q, R, T> {
    *
    * @param node the node of the projection's client
    * @return a handle that withdraws this node; the node's stop does that, too
-   * @throws IllegalArgumentException if this node already runs work with the projection's name
+   * @throws IllegalArgumentException if this node already runs work or another projection with this
+   *     name
    */
   public RaftLeaders.Registration runOn(RaftNode node) {
     LeaderWork work =
@@ -469,14 +476,27 @@ public final class RaftProjection<C, Q, R, T> {
             led.partition().equals(feed.logs().homeOf(feed.name()))
                 ? behavior(true)
                 : Behaviors.stopped();
-    return node.leaders().run(feed.name(), feed.logs().application(), work);
+    AtomicBoolean isOver = new AtomicBoolean();
+    ProjectionNames.get(node.leaders().system).take(feed.name(), feed.logs(), isOver::get);
+    try {
+      var registered = node.leaders().run(feed.name(), feed.logs().application(), work);
+      return () -> {
+        isOver.set(true);
+        return registered.stop();
+      };
+    } catch (IllegalArgumentException e) {
+      isOver.set(true);
+      throw e;
+    }
   }
 
   /**
-   * Starts a runner in this process. It waits until the client knows its cluster.
+   * Starts a runner in this process. It waits until the client knows its cluster, and while that is
+   * held.
    *
    * @param system the actor system of the client
    * @return the handle of the runner
+   * @throws IllegalArgumentException if the actor system runs another projection with this name
    */
   public Running start(ActorSystem<?> system) {
     return start(system, false);
@@ -486,6 +506,8 @@ public final class RaftProjection<C, Q, R, T> {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     AtomicReference<@Nullable Throwable> trouble = new AtomicReference<>();
     String name = feed.name();
+    AtomicBoolean isStopping = new AtomicBoolean();
+    ProjectionNames.get(system).take(name, feed.logs(), () -> isStopping.get() || ended.isDone());
     Runner.Setup setup =
         new Runner.Setup(
             name,
@@ -501,12 +523,13 @@ public final class RaftProjection<C, Q, R, T> {
     ProcessEnvironment process = ProcessEnvironment.of(system);
     String actor = "raft-projection-" + name + "-" + process.nextNumber();
     ActorRef<Runnable> runner = system.systemActorOf(Runner.create(setup), actor, Props.empty());
-    return new Running(process, name, runner, ended, trouble);
+    return new Running(process, name, runner, ended, trouble, isStopping);
   }
 
   /**
    * Wraps a runner in an actor, for a cluster singleton or for {@linkplain RaftLeaders#run leader
-   * work}. The runner stops with the actor, and the actor fails if the runner fails.
+   * work}. The runner stops with the actor, and the actor fails if the runner fails or {@link
+   * #start} refuses it.
    *
    * @return a behavior that stops its runner, and then itself, when it receives {@code Done}. It
    *     waits for the present call of the handler or the store without a limit, so that a successor

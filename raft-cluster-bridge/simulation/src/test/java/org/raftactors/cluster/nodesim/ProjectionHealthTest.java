@@ -53,6 +53,11 @@ class ProjectionHealthTest
     return runner;
   }
 
+  private static ApplicationCluster resumed(ApplicationCluster cluster) {
+    cluster.start().ask(node -> node.cluster().resume());
+    return cluster;
+  }
+
   private static List<String> findings(ApplicationCluster cluster) {
     return cluster.ask(node -> node.cluster().explain()).findings().stream()
         .filter(each -> each.code().equals("projection-behind"))
@@ -190,15 +195,52 @@ class ProjectionHealthTest
   void deadRunner_staysVisible_whileOthersOfItsNameAreHealthy() {
     try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
       var at = cluster.any();
-      new ProjectionHealthTest().startWithRebuild(cluster, at);
+      var shared = cluster.call(at, () -> projection(at));
+      cluster.call(at, () -> shared.withRebuild(Ledger.ALL, this).start(at.system()));
+      cluster.pass(10);
+      String healthy = offset;
       offset = "v1 4 1.1.99.1";
-      cluster.call(at, () -> projection(at).start(at.system()));
+      cluster.call(at, () -> shared.start(at.system()));
+      cluster.pass(5);
+      offset = healthy;
       new ProjectionHealthTest().startWithRebuild(cluster, cluster.remote(cluster.node(1)));
       cluster.pass(200);
 
       assertThat(delayAt(at)).isGreaterThan(200_000);
       assertThat(findings(cluster)).singleElement().asString().contains("has ended");
     }
+  }
+
+  @Test
+  void secondProjectionOfAName_isRefused_untilTheFirstIsStopped() {
+    try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
+      var at = cluster.any();
+      Runnable start = () -> projection(at).start(at.system());
+      Runnable runOn = () -> projection(at).runOn(at.node());
+      var runner = cluster.call(at, () -> projection(at).start(at.system()));
+      assertThat(refusalOf(cluster, start)).contains("\"copy\"", "its own name");
+      assertThat(refusalOf(cluster, runOn)).contains("\"copy\"", "its own name");
+
+      cluster.ask(any -> runner.stop());
+      var work = cluster.call(at, () -> projection(at).runOn(at.node()));
+      assertThat(refusalOf(cluster, start)).contains("its own name");
+
+      cluster.ask(any -> work.stop());
+      assertThat(refusalOf(cluster, start)).isEmpty();
+    }
+  }
+
+  private static String refusalOf(ApplicationCluster cluster, Runnable registration) {
+    return cluster.call(
+        cluster.any(),
+        () -> {
+          try {
+            registration.run();
+            return "";
+          } catch (IllegalArgumentException e) {
+            return e.getMessage();
+          }
+        });
   }
 
   @Test
@@ -249,13 +291,13 @@ class ProjectionHealthTest
         cluster.write(cluster.any(), List.of("k0"), "undone");
         cluster.until("the command", () -> lines.contains("k0 undone"));
         ApplicationScenariosTest.replaceByRestored(cluster, backup, 1);
-        startWithRebuild(cluster, cluster.start().any());
+        startWithRebuild(cluster, resumed(cluster).any());
         assertThat(lines).containsExactly("k0=a ");
       }
       cluster.write(cluster.any(), List.of("k0"), "b");
       Machine survivor = cluster.site.serving().get(0);
       ApplicationScenariosTest.recover(cluster, survivor);
-      startWithRebuild(cluster, cluster.start().remote(survivor));
+      startWithRebuild(cluster, resumed(cluster).remote(survivor));
       assertThat(lines).containsExactly("k0=a b ");
     }
     String before = offset;
