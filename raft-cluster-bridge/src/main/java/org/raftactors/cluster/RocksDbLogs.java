@@ -15,6 +15,7 @@ import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.cluster.internal.support.storage.MissedEnd;
 import org.raftactors.cluster.internal.support.storage.RocksDbLogStore;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.support.settings.SettingNames;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**
@@ -82,6 +83,7 @@ public final class RocksDbLogs {
               .formatted(key, journal, NodePlugins.JOURNAL));
     }
     requireDirectory(system);
+    SettingNames.warn(system.settings().config());
     return StorageSettings.partitionSettings(system.settings().config());
   }
 }

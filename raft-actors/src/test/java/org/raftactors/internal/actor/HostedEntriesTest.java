@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
 /** Sessions, request ids, tickets and timers in real replicas, with snapshots in files. */
 class HostedEntriesTest {
   @RegisterExtension
-  static final TestSystem kit = new TestSystem("raft-actors.kept-results.memory = 100000");
+  static final TestSystem kit = new TestSystem("raft-actors.kept-results.memory = 100000 B");
 
   private static final ReplicaId ONE = new ReplicaId(1);
   private static final ReplicaId TWO = new ReplicaId(2);

@@ -60,7 +60,7 @@ final class SpringProperties {
 
   /**
    * Spells the known parts of a name as the library does, and returns nothing for a foreign name. A
-   * name that only resembles ours stays, because the library warns of a misspelled first part.
+   * name that only resembles ours stays, because the library refuses a misspelled first part.
    */
   private static List<String> keys(String name, ConfigObject root) {
     if (!plain(name).startsWith("raft") && !plain(name).startsWith("pekko.")) {

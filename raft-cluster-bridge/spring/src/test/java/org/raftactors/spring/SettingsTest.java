@@ -131,11 +131,12 @@ class SettingsTest {
   }
 
   @Test
-  void misspelledNames_getTheLibrarysWarningWithTheirPlace() throws IOException {
+  void misspelledNames_areRefusedWithTheirPlace() throws IOException {
     var file = yaml("raft-actor.node.zone: a\nraft-actors.periodic-backups.directry: b");
     var variable = variables(Map.of("RAFTACTORS_ADMIN_SERVER_PROT", "1"));
 
-    assertThat(String.join("\n", SettingNames.warnings(load(variable, file).config())))
+    assertThatThrownBy(() -> SettingNames.warnings(load(variable, file).config()))
+        .message()
         .contains("raft-actor is no setting", "admin.server.prot is no setting")
         .contains("periodic-backups.directry is no setting", "[application.yml] - 2:")
         .contains("RAFTACTORS_ADMIN_SERVER_PROT");

@@ -36,6 +36,7 @@ final class LostSettings {
     this.config = config;
   }
 
+  /** Returns warnings about misplaced settings, and refuses a file whose line ends hide some. */
   static Set<String> in(Config config) {
     LostSettings lost = new LostSettings(config);
     lost.search(new ArrayList<>(), config.root());
@@ -82,7 +83,7 @@ final class LostSettings {
     }
     try (InputStream in = new FileInputStream(file)) {
       if (BARE_RETURN.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8)).find()) {
-        problems.add(
+        throw new IllegalArgumentException(
             file
                 + " has lines that end in a bare carriage return, so a comment hides the settings"
                 + " after it: save the file with LF or CRLF");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +26,8 @@ import org.slf4j.LoggerFactory;
  * dispatchers, stores, and whatever another setting names by its path. Their content is not looked
  * at. The plugins and dispatchers of the modules may also have the settings that Pekko reads there.
  *
- * <p>An unknown name here only causes a warning. The sections {@code node}, {@code partition},
- * {@code sleep}, {@code placement}, {@code reshaping}, {@code leader-balancing}, {@code
- * log-archive}, {@code security}, {@code state} and {@code remote}, and the section of the store,
- * are checked by their own readers, which refuse an unknown name.
+ * <p>One file often serves processes with different modules, so the settings of a module that is
+ * not on the class path are not looked at either.
  */
 public final class SettingNames {
 
@@ -65,6 +64,11 @@ public final class SettingNames {
   private static final List<String> ADAPTERS =
       List.of(".journal.event-adapters", ".journal.event-adapter-bindings");
 
+  /** The settings that other modules add. Their own defaults say what is valid below these. */
+  private static final Pattern OF_OTHER_MODULES =
+      Pattern.compile(
+          "raft-actors\\.(admin(\\.(server|host-names))?|cbor-names\\..*|discovery|leader-balancing|lease|log-archive|node|periodic-backups|persistence(\\.(replicated|rocksdb))?|placement|remote|reshaping|security\\.tokens|sleep|spring|state)");
+
   private final Config config;
   private final List<String> problems = new ArrayList<>();
 
@@ -73,30 +77,38 @@ public final class SettingNames {
   }
 
   /**
-   * Logs a warning for each unknown name and each doubtful value. Unknown names are not refused,
-   * since an application may keep settings of its own here. Call it once for each start.
+   * Refuses unknown names and values that are probably mistyped, since the default would otherwise
+   * stay in force unnoticed.
+   *
+   * @return warnings about settings in other sections, which the application may read itself
+   * @throws IllegalArgumentException naming each such setting, its place and the remedy
    */
+  public static List<String> warnings(Config config) {
+    if (!config.isResolved()) {
+      return List.of();
+    }
+    Config reference = reference();
+    List<String> mistakes = new ArrayList<>(SettingValues.mistakes(config, reference));
+    for (String problem : problems(config, reference)) {
+      mistakes.add(
+          problem
+              + ". Correct the name, or delete the setting if the changelog has removed it. Keep"
+              + " the application's own settings in a section with another name");
+    }
+    if (!mistakes.isEmpty()) {
+      throw new IllegalArgumentException(String.join(". ", mistakes));
+    }
+    return List.copyOf(LostSettings.in(config));
+  }
+
+  /** Does the same, and logs the warnings. Call it once for each start. */
   public static void warn(Config config) {
     warnings(config).forEach(LOG::warn);
   }
 
-  /** Returns the warnings that {@link #warn} logs. */
-  public static List<String> warnings(Config config) {
-    Config reference = reference();
-    List<String> warnings = new ArrayList<>();
-    if (config.isResolved()) {
-      warnings.addAll(SettingValues.doubts(config, reference));
-      warnings.addAll(LostSettings.in(config));
-    }
-    for (String problem : problems(config, reference)) {
-      warnings.add(problem + "; it has no effect, unless the application reads it");
-    }
-    return warnings;
-  }
-
   /** Names what is no setting, and the settings of that section. */
   private static List<String> problems(Config config, Config reference) {
-    if (!config.isResolved() || !config.hasPath(ROOT) || !reference.hasPath(ROOT)) {
+    if (!config.hasPath(ROOT) || !reference.hasPath(ROOT)) {
       return List.of();
     }
     SettingNames names = new SettingNames(config);
@@ -173,6 +185,8 @@ public final class SettingNames {
     List<String> fallbacks = List.of();
     if (known.containsKey("executor")) {
       fallbacks = OF_DISPATCHERS;
+    } else if (known.containsKey("lease-class")) {
+      fallbacks = List.of("pekko.coordination.lease");
     } else if (known.containsKey("class")) {
       fallbacks = OF_PLUGINS.getOrDefault(name, List.of());
     }
@@ -184,6 +198,7 @@ public final class SettingNames {
 
   private boolean isAllowed(String path, ConfigValue value) {
     return value.valueType() == ConfigValueType.NULL
+        || OF_OTHER_MODULES.matcher(path).matches()
         || ADAPTERS.stream().anyMatch(path::endsWith)
         || (value instanceof ConfigObject section && (isMarked(section) || isNamed(path)));
   }

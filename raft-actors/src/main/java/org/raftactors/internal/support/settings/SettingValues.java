@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds values in the section {@code raft-actors} that are valid but probably do not mean what
- * their author intended. They are accepted with a warning, since released programs may rely on
- * them. The default of a setting shows which kind of value it takes.
+ * their author intended. The default of a setting shows which kind of value it takes.
  *
- * <p>Such values are a duration without a unit, which means milliseconds, a fraction where a whole
- * number is expected, and a directory that begins with a tilde or a quotation mark.
+ * <p>Such values are a duration without a unit, which means milliseconds, a small size without a
+ * unit, unless the setting's name says bytes, and a fraction where a whole number is expected.
  */
 final class SettingValues {
 
@@ -44,16 +43,17 @@ final class SettingValues {
   /** Matches 4.5, and 1.000, in which the point may be meant to group digits; but not 4.0. */
   private static final Pattern FRACTION = Pattern.compile("[0-9]+\\.([0-9]*[1-9][0-9]*|000)");
 
-  private static final Pattern UNEXPANDED = Pattern.compile("(?s)[~'\u2018\u201c\u201e].*");
+  private static final Pattern SIZE = Pattern.compile("[0-9]+ ?[KMG]iB");
+  private static final Pattern FEW_BYTES = Pattern.compile("[1-9][0-9]{0,5}");
 
   private SettingValues() {}
 
   /**
-   * Describes each doubtful value.
+   * Describes each such value.
    *
    * @param reference the defaults of all settings
    */
-  static List<String> doubts(Config config, Config reference) {
+  static List<String> mistakes(Config config, Config reference) {
     Map<String, String> byPath = new TreeMap<>();
     compare(List.of(ROOT), config.root().get(ROOT), reference.root().get(ROOT), byPath);
     List<String> doubts = new ArrayList<>(byPath.values());
@@ -76,7 +76,7 @@ final class SettingValues {
     } else if (value != null && byDefault != null && isText(value) && isText(byDefault)) {
       String given = text(value).strip();
       String usual = text(byDefault);
-      if (!given.equals(usual)) {
+      if (!given.equals(usual) && !isConverted(value)) {
         String path = ConfigUtil.joinPath(keys);
         String doubt = path.startsWith(OF_THE_STORE) ? "" : doubt(path, given, usual);
         if (!doubt.isEmpty()) {
@@ -86,12 +86,18 @@ final class SettingValues {
     }
   }
 
+  /** A {@code Duration} or a size that a program has put into a map arrives as such a number. */
+  private static boolean isConverted(ConfigValue value) {
+    return value.unwrapped() instanceof Long
+        && value.origin().description().equals("hardcoded value");
+  }
+
   /** Returns a number as it was written. */
   private static String text(ConfigValue value) {
     return value.atKey("value").getString("value");
   }
 
-  /** Names the file and line of a value, as the end of a warning. */
+  /** Names the file and line of a value, as the end of a message. */
   static String placeOf(ConfigValue value) {
     return " (" + value.origin().description() + ")";
   }
@@ -99,12 +105,13 @@ final class SettingValues {
   private static String doubt(String path, String given, String byDefault) {
     boolean isDuration = DURATION.matcher(byDefault).matches() || OTHER_DURATIONS.contains(path);
     if (isDuration && WITHOUT_UNIT.matcher(given).matches()) {
-      return "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d";
+      return "has no unit, and would mean milliseconds: add one of the units ms, s, m, h or d";
     } else if (WHOLE.matcher(byDefault).matches() && FRACTION.matcher(given).matches()) {
-      return "must be a whole number, so everything after the point is ignored";
-    } else if (path.endsWith("directory") && UNEXPANDED.matcher(given).matches()) {
-      return "names a directory that begins with this very character, below the working directory:"
-          + " write the full path in straight double quotes";
+      return "must be a whole number, written without a point";
+    } else if (FEW_BYTES.matcher(given).matches()
+        && !path.contains("bytes")
+        && (SIZE.matcher(byDefault).matches() || path.matches(".*(memory|free-disk)"))) {
+      return "has no unit, and would mean bytes: add one of the units B, KiB, MiB or GiB";
     }
     return "";
   }

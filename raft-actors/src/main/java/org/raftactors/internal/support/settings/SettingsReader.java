@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SettingsReader {
 
   private static final String TIME_UNITS =
-      ", written as one number and one of the units ms, s, m, h or d; a number without a unit means"
-          + " milliseconds";
+      ", written as one number and one of the units ms, s, m, h or d";
   private static final String SIZE_UNITS =
       ", written as a number and a unit such as B, KiB, MiB, GiB, MB or GB";
 

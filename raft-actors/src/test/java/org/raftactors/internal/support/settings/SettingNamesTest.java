@@ -1,6 +1,7 @@
 package org.raftactors.internal.support.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,20 +35,29 @@ class SettingNamesTest {
     "tails.memry, raft-actors.tails.memry",
     "replication-link.prt, raft-actors.replication-link.prt"
   })
-  void unknownName_isReported(String name, String message) {
-    assertThat(SettingNames.warnings(with("raft-actors." + name + " = 3")))
-        .singleElement()
-        .asString()
-        .contains(message);
+  void unknownName_isRefused(String name, String message) {
+    assertThatThrownBy(() -> SettingNames.warnings(with("raft-actors." + name + " = 3")))
+        .hasMessageContainingAll(message, "Correct the name");
+  }
+
+  @Test
+  void settingsOfAbsentModules_areAccepted() throws IOException {
+    Config all = ConfigFactory.empty();
+    for (String module :
+        List.of("", "admin", "persistence", "spring", "state", "../raft-persistence-rocksdb")) {
+      Path file = Path.of("../raft-cluster-bridge", module, "src/main/resources/reference.conf");
+      all = all.withFallback(ConfigFactory.parseString(Files.readString(file)));
+    }
+    Config config =
+        all.withOnlyPath("raft-actors").withFallback(ConfigFactory.defaultReference()).resolve();
+    assertThat(SettingNames.warnings(config)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"raft-actor", "raftActors", "raft_actors", "raft.actors", "ratf-actors"})
-  void misspelledPrefix_isReported(String prefix) {
-    assertThat(SettingNames.warnings(with(prefix + ".tails.memory = 1 MiB")))
-        .singleElement()
-        .asString()
-        .contains(prefix + " is no setting", "begin with raft-actors");
+  void misspelledPrefix_isRefused(String prefix) {
+    assertThatThrownBy(() -> SettingNames.warnings(with(prefix + ".tails.memory = 1 MiB")))
+        .hasMessageContainingAll(prefix + " is no setting", "begin with raft-actors");
   }
 
   @ParameterizedTest
@@ -103,7 +114,7 @@ class SettingNamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\r", "\n", "\r\n"})
-  void lineEnds_areReported_ifTheyHideSettings(String end, @TempDir Path directory)
+  void lineEnds_areRefused_ifTheyHideSettings(String end, @TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("my node.conf");
     Files.writeString(file, "a = 1 # remark" + end + "  raft-actors.tails.memory = 1 MiB" + end);
@@ -111,10 +122,12 @@ class SettingNamesTest {
 
     for (Config own :
         List.of(parsed, ConfigFactory.parseMap(Map.of("config.file", file.toString())))) {
-      assertThat(SettingNames.warnings(ConfigFactory.load(own)))
-          .hasSize(parsed.hasPath("raft-actors") ? 0 : 1)
-          .allMatch(
-              text -> text.startsWith(file + " has lines that end in a bare carriage return"));
+      if (parsed.hasPath("raft-actors")) {
+        assertThat(SettingNames.warnings(ConfigFactory.load(own))).isEmpty();
+      } else {
+        assertThatThrownBy(() -> SettingNames.warnings(ConfigFactory.load(own)))
+            .hasMessageStartingWith(file + " has lines that end in a bare carriage return");
+      }
     }
   }
 }

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,20 +25,19 @@ class SettingValuesTest {
   }
 
   private static List<String> doubts(String text) {
-    return SettingValues.doubts(with(text), REFERENCE);
+    return SettingValues.mistakes(with(text), REFERENCE);
   }
 
   @ParameterizedTest
   @CsvSource(
       quoteCharacter = '`',
       value = {
-        "partition.fetch-timeout = 3600, means milliseconds",
-        "partition.fetch-timeout = \"3600\", means milliseconds",
+        "partition.fetch-timeout = 3600, would mean milliseconds",
+        "partition.fetch-timeout = \"3600\", would mean milliseconds",
         "partition.snapshots-kept = 4.5, whole number",
         "partition.snapshots-kept = 1.000, whole number",
-        "partition.snapshot-directory = \"~/snapshots\", working directory",
-        "partition.snapshot-directory = '/snapshots', working directory",
-        "partition.snapshot-directory = \u201c/snapshots\u201d, working directory"
+        "partition.snapshot-min-free-disk = 512, would mean bytes",
+        "tails.memory = 100000, would mean bytes"
       })
   void doubtfulValue_isNamed(String line, String doubt) {
     assertThat(doubts("raft-actors." + line))
@@ -53,10 +54,18 @@ class SettingValuesTest {
         "partition.snapshots-kept = 4.0",
         "partition.snapshot-growth = 0.5",
         "partition.max-entry-bytes = 1.5 MiB",
-        "partition.snapshot-directory = \"/data/it's\""
+        "partition.log-kept-bytes = 1000",
+        "tails.memory = 16777216"
       })
   void ordinaryValue_raisesNoDoubt(String line) {
     assertThat(doubts("raft-actors." + line)).isEmpty();
+  }
+
+  @Test
+  void durationFromAProgram_needsNoUnit() {
+    Config given =
+        ConfigFactory.parseMap(Map.of("raft-actors.partition.fetch-timeout", Duration.ofHours(1)));
+    assertThat(SettingValues.mistakes(given.withFallback(REFERENCE), REFERENCE)).isEmpty();
   }
 
   @Test

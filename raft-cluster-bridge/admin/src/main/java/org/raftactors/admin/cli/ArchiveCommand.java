@@ -13,7 +13,7 @@ import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.PeriodicBackups;
 import org.raftactors.cluster.internal.operations.backup.NodeBackup;
-import org.raftactors.cluster.internal.support.storage.DoubtfulSettings;
+import org.raftactors.cluster.internal.support.settings.Retention;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,10 +35,10 @@ final class ArchiveCommand {
       throw new BadArgumentException(
           "--keep is '" + keep + "', but must be from 1 to " + Integer.MAX_VALUE);
     }
-    if (every.isPresent() && DoubtfulSettings.keepsUnderAnHour(keep, every.get())) {
-      target
-          .output()
-          .complain("--keep and --every delete each backup within an hour; m means minutes");
+    if (every.isPresent() && Retention.losesBackups(keep, every.get())) {
+      throw new BadArgumentException(
+          "--keep and --every would delete each backup within an hour: raise one of them. The unit"
+              + " m means minutes");
     }
     BackupArchive archive = new BackupArchive(store, (int) keep, work.path());
     Attempts attempts = new Attempts(target.nodes(), target.output());

@@ -33,7 +33,7 @@ class SettingMistakesTest {
     "~snapshot.circuit-breaker.timeout = 2m, is no setting",
     "~state.recovery-timout = 2m, is no setting",
     "~dispatcher.troughput = 2, is no setting",
-    "~query.buffer-size = 32, at least 1 MiB",
+    "~query.buffer-size = 32 B, at least 1 MiB",
     "~mode-of-nodes = beside, only a client",
     "raft-actors.node.founding-delay = 6, milliseconds",
     "raft-actors.persistence.rocksdb.query.stor = a, is no setting"
@@ -108,9 +108,13 @@ class SettingMistakesTest {
 
   private static List<String> warnings(String text) {
     Config config = load(text);
-    return Stream.concat(
-            SettingNames.warnings(config).stream(), SettingMistakes.in(config).stream())
-        .toList();
+    try {
+      return Stream.concat(
+              SettingNames.warnings(config).stream(), SettingMistakes.in(config).stream())
+          .toList();
+    } catch (IllegalArgumentException refusal) {
+      return List.of(refusal.getMessage());
+    }
   }
 
   private static Config load(String text) {

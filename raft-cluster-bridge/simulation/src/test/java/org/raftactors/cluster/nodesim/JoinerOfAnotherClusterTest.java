@@ -33,6 +33,28 @@ class JoinerOfAnotherClusterTest {
     }
   }
 
+  @Test
+  void joinerWithoutAnId_isRefused_whileAMemberRestartsWithoutIt() {
+    try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
+      List<Machine.Exit> exits = new ArrayList<>();
+      Machine joiner = join(cluster, "");
+      joiner.onExit(exits::add);
+      cluster.pass(20);
+      assertThat(exits).singleElement().extracting(Machine.Exit::code).isEqualTo(78);
+      assertThat(exits.get(0).reason()).contains("raft-actors.node.cluster-id is empty");
+      assertThat(Quorums.isMember(cluster.site, joiner)).isFalse();
+
+      for (String id : List.of(cluster.node(1).process().clusterId(), "")) {
+        joiner.kill();
+        joiner.settings().put("raft-actors.node.cluster-id", id);
+        joiner.start();
+        cluster.world.runUntil(
+            () -> cluster.site.serving().contains(joiner), Duration.ofMinutes(1));
+        assertThat(cluster.site.serving()).contains(joiner);
+      }
+    }
+  }
+
   private static Machine join(SteeredCluster cluster, String expected) {
     Machine joiner = cluster.site.addMachine();
     joiner.settings().put("raft-actors.node.join", true);

@@ -1,31 +1,23 @@
 package org.raftactors.cluster.scenarios.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.fixtures.Await.done;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.slf4j.LoggerFactory;
 
-/** A node checks its settings before the first replica starts, and reports each problem once. */
+/** A node checks its settings before the first replica starts. */
 class WrongLimitsTest {
 
   @TempDir Path directory;
 
   @ParameterizedTest
   @CsvSource({
-    "raft-actors.tables, memory, 64",
+    "raft-actors.tables, memory, 64 B",
     "raft-actors.kept-results, memory, 25%",
     "raft-actors.tails, memory, 25%",
     "raft-actors.heap, memory, 25%",
@@ -44,29 +36,19 @@ class WrongLimitsTest {
     }
   }
 
-  @Test
-  void doubtfulSettings_areLoggedOnce() {
-    Logger logger = (Logger) LoggerFactory.getLogger("org.raftactors");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
-    logger.addAppender(log);
+  @ParameterizedTest
+  @CsvSource({
+    "log-archiv.directory = /mnt, log-archiv is no setting",
+    "starts.stuck-after = 90000, has no unit",
+    "persistence.rocksdb.store.close-timeout = 90000, close-timeout = 90000 is not",
+    "log-archive.keep = 14m, at least 1d",
+    "log-archive.keep = 23h, at least 1d",
+    "periodic-backups.every = 1m, at least an hour"
+  })
+  void slip_stopsTheStart(String line, String refusal) {
     try (RealCluster cluster = new RealCluster(directory, "n1")) {
-      String settings =
-          """
-          raft-actors.tails.memry = 1 MiB
-          raft-actors.starts.stuck-after = 90000
-          raft-actors.persistence.rocksdb.store.close-timeout = 90000
-          """;
-      done(cluster.up("n1", settings).started());
-    } finally {
-      logger.detachAppender(log);
-    }
-    for (String key : List.of("tails.memry", "starts.stuck-after", "store.close-timeout")) {
-      assertThat(log.list)
-          .as(key)
-          .filteredOn(line -> line.getFormattedMessage().contains(key))
-          .hasSize(1);
+      String all = "raft-actors { " + line + ", node.terminate-when-refused = off }";
+      assertThatThrownBy(() -> done(cluster.up("n1", all).started())).hasMessageContaining(refusal);
     }
   }
 }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.internal.support.settings.ClusterIdSetting;
+import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /**
  * Entry of a node into a cluster that exists: a state machine without I/O, clock or threads.
@@ -41,6 +43,8 @@ public final class JoinProtocol implements ClusterEntry {
   public List<BootstrapOutput> start(List<RecordEvent> durable) {
     if (durable.isEmpty() && !(own.origin().isEmpty() && own.originProblem().isEmpty())) {
       return refuse(BootstrapErrors.backupOfJoining(own));
+    } else if (durable.isEmpty() && !own.expected().mayJoin()) {
+      return refuse(ClusterIdSetting.refusal(NodeSettings.PATH));
     }
     boolean isFirstStart = false;
     for (RecordEvent event : durable) {

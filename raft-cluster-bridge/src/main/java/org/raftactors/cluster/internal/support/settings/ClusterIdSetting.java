@@ -2,7 +2,6 @@ package org.raftactors.cluster.internal.support.settings;
 
 import com.typesafe.config.Config;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The setting {@code cluster-id} of a node or a client. Addresses get reused, so a process that
@@ -27,20 +26,22 @@ public final class ClusterIdSetting {
   }
 
   /**
-   * Gives the refusal of a process that would take whichever cluster answers first.
+   * Tells whether a process names its cluster, or need not do so.
    *
    * @param contacts the name of the section's list of nodes
    */
-  public static Optional<String> refusal(Config config, String section, String contacts) {
+  static boolean suffices(Config config, String section, String contacts) {
     String host = config.getString("pekko.remote.artery.canonical.hostname");
     boolean isLocal =
         NodeSettings.areOnLoopback(config.getStringList(section + "." + contacts))
             && (DiscoverySettings.serviceName(config).isEmpty()
                 || NodeSettings.areOnLoopback(List.of("@" + host + ":0")));
-    return isLocal || !written(config, section).isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "%s.cluster-id is empty, but beyond loopback another cluster could answer first. Set it to the id of your cluster, which every node logs at its start. Only if no other cluster can ever have these addresses, set it to %s"
-                .formatted(section, ANY));
+    return isLocal || !written(config, section).isEmpty();
+  }
+
+  /** Gives the refusal of a process that would take whichever cluster answers first. */
+  public static String refusal(String section) {
+    return "%s.cluster-id is empty, but beyond loopback another cluster could answer first. Set it to the id of your cluster, which every node logs at its start. Only if no other cluster can ever have these addresses, set it to %s"
+        .formatted(section, ANY);
   }
 }

@@ -4,10 +4,11 @@ package org.raftactors.cluster.internal.support.settings;
  * The cluster that a node may belong to, as it is configured.
  *
  * @param mayBeNew true if the node may take part in creating one
+ * @param mayJoin false if the node would have to name the cluster that it joins, and does not
  * @param id the only one that it may belong to, empty if any
  * @param kind the kind that the cluster must have
  */
-public record ExpectedCluster(boolean mayBeNew, String id, ClusterKind kind) {
+public record ExpectedCluster(boolean mayBeNew, boolean mayJoin, String id, ClusterKind kind) {
 
   /** Tells whether a node without data may start. */
   public boolean allowsEmpty() {
@@ -33,6 +34,6 @@ public record ExpectedCluster(boolean mayBeNew, String id, ClusterKind kind) {
     return mayBeNew
         ? "raft-actors.node.cluster-id = " + id + " says that it belongs to that cluster"
         : "raft-actors.node.bootstrap = off says that its cluster exists (the default, auto, is off"
-              + " unless all initial nodes are on loopback)";
+            + " unless all initial nodes are on loopback)";
   }
 }

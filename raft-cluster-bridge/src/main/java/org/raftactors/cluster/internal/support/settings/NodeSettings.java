@@ -17,6 +17,7 @@ import org.raftactors.internal.support.settings.SettingsReader;
  * @param eagerPartitions most partitions with which all replicas start with the node
  * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
+ * @param mayJoin false if this node would have to name the cluster that it joins, and does not
  * @param beginsAtNewestLevel true if an empty cluster may begin at the newest format level
  * @param clusterId the cluster that this node belongs to, empty if any
  * @param clusterKind the kind that its cluster must have
@@ -40,6 +41,7 @@ public record NodeSettings(
     int eagerPartitions,
     int backgroundStartsPerSecond,
     boolean bootstrap,
+    boolean mayJoin,
     boolean beginsAtNewestLevel,
     String clusterId,
     ClusterKind clusterKind,
@@ -133,6 +135,7 @@ public record NodeSettings(
     foundingDelay(config);
     loops(config);
     RefusalSettings.read(config);
+    Retention.check(config);
     Duration minute = Duration.ofMinutes(1);
     return new NodeSettings(
         self,
@@ -141,6 +144,7 @@ public record NodeSettings(
         reader.number("eager-partitions", 0, 100_000),
         reader.number("background-starts-per-second", 1, 100_000),
         bootstraps(config),
+        ClusterIdSetting.suffices(config, PATH, "initial-nodes"),
         reader.flag("begin-at-newest-level"),
         ClusterIdSetting.read(config, PATH),
         ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
@@ -227,7 +231,7 @@ public record NodeSettings(
 
   /** The cluster that this node may belong to. */
   public ExpectedCluster expected() {
-    return new ExpectedCluster(bootstrap, clusterId, clusterKind);
+    return new ExpectedCluster(bootstrap, mayJoin, clusterId, clusterKind);
   }
 
   /** Returns this node's zone if the node offers to begin a new cluster at the newest level. */

@@ -61,11 +61,9 @@ public record RemoteSettings(
                 .size("max-entry-bytes", 1, Integer.MAX_VALUE),
             ClientSettings.read(config));
     reader.refuseOtherKeys("cluster-id");
-    ClusterIdSetting.refusal(config, PATH, "nodes")
-        .ifPresent(
-            refusal -> {
-              throw new IllegalArgumentException(refusal);
-            });
+    if (!ClusterIdSetting.suffices(config, PATH, "nodes")) {
+      throw new IllegalArgumentException(ClusterIdSetting.refusal(PATH));
+    }
     return settings;
   }
 }

@@ -76,7 +76,7 @@ class ClusterKindTest {
 
   @Test
   void joiner_refusesAClusterOfAnotherKind_whenAnEarlierReleaseHasAdmittedIt() {
-    ExpectedCluster expected = new ExpectedCluster(true, "", new ClusterKind("disk"));
+    ExpectedCluster expected = new ExpectedCluster(true, true, "", new ClusterKind("disk"));
     JoinProtocol joiner =
         new JoinProtocol(new NodeIdentity("n4", List.of("n1"), 4, "s4", "/data", "", "", expected));
     joiner.start(List.of());

@@ -30,7 +30,7 @@ class JoinProtocolTest {
         "/data",
         "",
         "",
-        new ExpectedCluster(true, cluster, ClusterKind.NONE));
+        new ExpectedCluster(true, true, cluster, ClusterKind.NONE));
   }
 
   /** Starts the node with what is durable. */
@@ -194,7 +194,7 @@ class JoinProtocolTest {
   }
 
   private static NodeIdentity withBackup(String origin, String problem) {
-    ExpectedCluster any = new ExpectedCluster(true, "", ClusterKind.NONE);
+    ExpectedCluster any = new ExpectedCluster(true, true, "", ClusterKind.NONE);
     return new NodeIdentity("n4", List.of("n1"), 4, "s4", "/data", origin, problem, any);
   }
 

@@ -33,7 +33,7 @@ class StrangersTest {
             "/data",
             "",
             "",
-            new ExpectedCluster(bootstrap, "", ClusterKind.NONE)),
+            new ExpectedCluster(bootstrap, true, "", ClusterKind.NONE)),
         new Greeting("n1", "new", List.of("n1"), 1, mine, mine.isPresent(), true, ""),
         new Greeting("n2", "s2", List.of("n1"), 1, theirs, theirs.isPresent(), false, ""),
         Optional.of(remembered).filter(store -> !store.isEmpty()));
@@ -75,7 +75,7 @@ class StrangersTest {
                 "/data",
                 "b",
                 "",
-                new ExpectedCluster(true, "", ClusterKind.NONE)),
+                new ExpectedCluster(true, true, "", ClusterKind.NONE)),
             new Greeting("n1", "new", nodes, 1, NONE, false, false, "b"),
             new Greeting("n2", "s2", nodes, 1, record("first", "n1", "old"), true, false, ""),
             Optional.empty());

@@ -102,7 +102,7 @@ final class World {
             "/data/" + id,
             disk.origin,
             disk.originProblem,
-            new ExpectedCluster(true, "", disk.kind));
+            new ExpectedCluster(true, true, "", disk.kind));
     Node node =
         new Node(
             id,

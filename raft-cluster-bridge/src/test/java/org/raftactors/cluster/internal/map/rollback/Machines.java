@@ -70,7 +70,7 @@ final class Machines {
                   "/data/" + node,
                   "",
                   "",
-                  new ExpectedCluster(true, "", ClusterKind.NONE)),
+                  new ExpectedCluster(true, true, "", ClusterKind.NONE)),
               run,
               PATIENCE,
               PRESENCE,

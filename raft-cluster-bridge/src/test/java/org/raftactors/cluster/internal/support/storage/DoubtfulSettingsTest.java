@@ -22,14 +22,10 @@ class DoubtfulSettingsTest {
       delimiter = '|',
       textBlock =
           """
-          log-archive.keep = 3m | keep = 3m is less than 360 min
-          log-archive.keep = 31536000 | milliseconds
-          log-archiv.directory = a | no setting
-          periodic-backups.every = 1m | within an hour
           node.client.exactly-once.id-time-to-live = 1m | applied again
           node.repair-after = 5s | loses its replicas
           partition.log-kept-for-readers-bytes = 1024 | unread entries
-          partition.snapshot-min-free-disk = 512 | means bytes
+          partition.snapshot-min-free-disk = 512 KiB | fill the disk
           persistence.rocksdb.store.min-free-disk = 2048 | min-free-disk = 2048 is less than 32 MiB
           persistence.rocksdb.store.sync = off | power cut
           partition.snapshot-directory = "/data/n1/state/s" | may delete
@@ -43,7 +39,7 @@ class DoubtfulSettingsTest {
           periodic-backups.directory = "/mnt/$(POD_NAME)" | not expanded
           periodic-backups.directory = "/mnt/ backups" | stray blank
           periodic-backups.work-directory = "%TEMP%/work" | not expanded
-          partition.snapshot-directory = "~/snapshots" | this very character
+          partition.snapshot-directory = "~/snapshots" | not expanded
           persistence.rocksdb.store.directory = "/data/$NODE" | not expanded
           persistence.rocksdb.store.directory = "/data/n1 " | stray blank
           periodic-backups.directory = "/data" | overlaps
@@ -57,7 +53,8 @@ class DoubtfulSettingsTest {
   @ValueSource(
       strings = {
         "",
-        "log-archive.keep = 90d",
+        "log-archive.keep = 1d",
+        "periodic-backups { every = 1m, keep = 60 }",
         "log-archive.directory = \"s3://bank/R&D/stage=live?region=r&kms-key=x\"",
         "log-archive.directory = \"/mnt/My Share/backups$/log\"",
         "log-archive.keep = 3mo",

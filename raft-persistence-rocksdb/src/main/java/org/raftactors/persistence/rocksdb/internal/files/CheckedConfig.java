@@ -22,8 +22,7 @@ final class CheckedConfig {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedConfig.class);
 
   private static final String TIME_UNITS =
-      ", written as one number and one of the units ms, s, m, h or d; a number without a unit means"
-          + " milliseconds";
+      ", written as one number and one of the units ms, s, m, h or d";
   private static final String SIZE_UNITS =
       ", written as a number and a unit such as B, KiB, MiB, GiB, MB or GB";
 
@@ -79,11 +78,14 @@ final class CheckedConfig {
           path + "." + key + " is not set. Set it to the directory that holds the store's files.",
           null);
     }
-    warnIf(
-        key,
-        "(.*/)?(~(/.*)?|['\u2018\u201c\u201e].*)",
-        "has a quotation mark or a ~ as part of the directory's name: write the full path in"
-            + " straight double quotes");
+    if (value.strip().matches("(.*/)?(~(/.*)?|['\u2018\u201c\u201e].*)")) {
+      LOG.warn(
+          "{}.{} = {} has a quotation mark or a ~ as part of the directory's name: write the full"
+              + " path in straight double quotes",
+          path,
+          key,
+          value);
+    }
     try {
       return Path.of(value).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
@@ -108,10 +110,7 @@ final class CheckedConfig {
   long number(String key, long min, long max) {
     String rule = "a number from " + min + " to " + max;
     long value = read(key, rule, () -> config.getLong(key));
-    warnIf(
-        key,
-        "[0-9]+\\.([0-9]*[1-9][0-9]*|000)",
-        "must be a whole number, so everything after the point is ignored");
+    refuseIf(key, "[0-9]+\\.([0-9]*[1-9][0-9]*|000)", "a whole number, written without a point");
     return within(key, value, value >= min && value <= max, rule);
   }
 
@@ -119,7 +118,7 @@ final class CheckedConfig {
     String rule = "a size from " + min + " to " + max + " bytes" + SIZE_UNITS;
     long value = read(key, rule, () -> config.getBytes(key));
     if (!key.contains("bytes")) {
-      warnIf(key, "[1-9][0-9]{0,5}", "has no unit, so it means bytes: add KiB, MiB or GiB");
+      refuseIf(key, "[1-9][0-9]{0,5}", rule);
     }
     return within(key, value, value >= min && value <= max, rule);
   }
@@ -128,10 +127,7 @@ final class CheckedConfig {
     String rule =
         "a duration from " + min.toMillis() + " ms to " + max.toMillis() + " ms" + TIME_UNITS;
     Duration value = read(key, rule, () -> config.getDuration(key));
-    warnIf(
-        key,
-        "[0-9.]*[1-9][0-9.]*",
-        "has no unit, so it means milliseconds: add one of the units ms, s, m, h or d");
+    refuseIf(key, "[0-9.]*[1-9][0-9.]*", rule);
     return within(key, value, value.compareTo(min) >= 0 && value.compareTo(max) <= 0, rule);
   }
 
@@ -141,12 +137,16 @@ final class CheckedConfig {
     return within(key, value, List.of(choices).contains(value), rule);
   }
 
-  /** Warns of a value that is valid, but probably does not mean what its author intended. */
-  private void warnIf(String key, String pattern, String doubt) {
+  /**
+   * Refuses a value that probably does not mean what its author intended. A {@code Duration} that a
+   * program has put into a map arrives as a {@code Long}.
+   */
+  private void refuseIf(String key, String pattern, String rule) {
     String value = config.getString(key).strip();
-    if (value.matches(pattern)) {
-      LOG.warn("{}.{} = {} {}", path, key, value, doubt);
-    }
+    boolean isConverted =
+        config.getAnyRef(key) instanceof Long
+            && config.getValue(key).origin().description().equals("hardcoded value");
+    within(key, value, isConverted || !value.matches(pattern), rule);
   }
 
   private <T> T within(String key, T value, boolean inRange, String rule) {
