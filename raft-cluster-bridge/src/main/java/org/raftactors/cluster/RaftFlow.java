@@ -142,10 +142,10 @@ public final class RaftFlow<C, R> {
    * flow therefore reads its source for another second before it fails, and sends none of those
    * commands.
    *
-   * <p>The room for ids limits the lasting rate. With the defaults, a partition takes about 430
-   * commands a second, and so does a whole node for each 256 MiB of its heap. The ids that flows
-   * hold do not expire, so keep the sum of {@link #withMaxInFlight} over all flows with ids well
-   * below that room, which is about 250,000 ids.
+   * <p>Without recording, the room for ids limits the lasting rate. With the defaults, a partition
+   * takes about 430 commands a second, and so does a whole node for each 256 MiB of its heap. The
+   * ids that flows hold do not expire, so keep the sum of {@link #withMaxInFlight} over all flows
+   * with ids well below that room, which is about 250,000 ids.
    *
    * @param idOf gives the same id whenever an element is read from its source again
    * @param <X> contexts, such as the offsets of a message queue

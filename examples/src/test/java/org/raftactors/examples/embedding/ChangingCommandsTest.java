@@ -8,7 +8,6 @@ import static org.raftactors.examples.embedding.BankBuilds.FIRST;
 import static org.raftactors.examples.embedding.BankBuilds.READS_NEW_FORMS;
 import static org.raftactors.examples.embedding.BankBuilds.WRITES_NEW_FORMS;
 
-import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,9 +118,6 @@ class ChangingCommandsTest {
   private TestClusterBuilder builder() {
     return TestCluster.builderPerSystem(system -> installed.application(StateStore.get(system)))
         .timeout(PATIENCE)
-        .settings(
-            ConfigFactory.parseResources("wallet.conf")
-                .withOnlyPath("raft-actors.node.client.exactly-once.id-time-to-live"))
         .settings(
             """
             raft-actors.node.partitions = 4

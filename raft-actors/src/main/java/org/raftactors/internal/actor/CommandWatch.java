@@ -56,11 +56,12 @@ final class CommandWatch {
     this.incarnation = incarnation;
     this.core = core;
     this.host = host;
-    this.timeout = timeoutOf(system);
     this.stallTimeout = incarnation.blueprint().settings().core().applyStallTimeout();
+    long set = timeoutOf(system);
+    this.timeout = set == Long.MAX_VALUE ? stallTimeout : set;
   }
 
-  /** Reads the setting, in nanoseconds. */
+  /** Reads the setting, in nanoseconds. The value auto gives {@link Long#MAX_VALUE}. */
   static long timeoutOf(ActorSystem<?> system) {
     var in = SettingsReader.ofExtension(system.settings().config(), "raft-actors.recording");
     return in.is("command-timeout", "auto")

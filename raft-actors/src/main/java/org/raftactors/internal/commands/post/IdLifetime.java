@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.StoredIds;
 import org.raftactors.core.log.Payload;
 import org.raftactors.internal.support.process.ProcessEnvironment;
@@ -16,12 +17,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the time for which callers want their request ids kept with this process's own setting.
- * Only leaders ask, before the log, so applying an entry depends on no setting. Nothing is durable.
- * Thread-safe.
+ * Only a leader knows whether an id becomes a row, so callers ask for the time on the heap, and the
+ * leader prolongs it. It does so before the log, so applying an entry depends on no setting.
+ * Nothing is durable. Thread-safe.
  */
 public final class IdLifetime implements Extension {
 
   public static final String SETTING = "raft-actors.node.client.exactly-once.id-time-to-live";
+
+  /** The time on the heap with the value auto. Memory bounds the records there. */
+  public static final Duration ON_HEAP = Duration.ofMinutes(10);
+
+  /** The time in rows with the value auto. */
+  private static final Duration IN_ROWS = Duration.ofDays(1);
 
   private static final Duration REPORTED_FOR = Duration.ofMinutes(10);
 
@@ -36,15 +44,28 @@ public final class IdLifetime implements Extension {
   private record Shorter(long millis, long atNanos) {}
 
   private final ProcessEnvironment process;
-  private final long ownMillis;
+  private final long heapMillis;
+  private final long rowMillis;
   private volatile @Nullable Shorter latest;
 
   private IdLifetime(ActorSystem<?> system) {
     Config config = system.settings().config();
     // The module that defines the setting may be absent.
-    long millis = config.hasPath(SETTING) ? config.getDuration(SETTING).toMillis() : 0;
-    this.ownMillis = Math.min(millis, HostedEntry.MAX_DURATION_MILLIS);
+    long millis = config.hasPath(SETTING) ? inRows(config).toMillis() : 0;
+    long bounded = Math.min(millis, HostedEntry.MAX_DURATION_MILLIS);
+    this.heapMillis = isAuto(config) ? ON_HEAP.toMillis() : bounded;
+    // A leap of the log time takes up to one step from an id.
+    this.rowMillis = isAuto(config) ? bounded + HostedTable.MAX_STEP_MILLIS : bounded;
     this.process = ProcessEnvironment.of(system);
+  }
+
+  private static boolean isAuto(Config config) {
+    return config.hasPath(SETTING) && config.getAnyRef(SETTING).equals("auto");
+  }
+
+  /** Reads the time for ids in rows. */
+  public static Duration inRows(Config config) {
+    return isAuto(config) ? IN_ROWS : config.getDuration(SETTING);
   }
 
   public static IdLifetime get(ActorSystem<?> system) {
@@ -53,13 +74,13 @@ public final class IdLifetime implements Extension {
 
   /** Returns a request whose id will be a row, with at least this process's time to live. */
   public Payload prolong(Payload request, HostedEntry.Once once) {
-    if (once.ttlMillis() >= ownMillis) {
+    if (once.ttlMillis() >= rowMillis) {
       return request;
     }
     Envelope read = Envelope.decode(request);
     var longer =
         new HostedEntry.Once(
-            once.position(), once.id(), once.fingerprint(), ownMillis, once.body());
+            once.position(), once.id(), once.fingerprint(), rowMillis, once.body());
     return Payload.of(Envelope.encode(longer, read.owner(), read.renews()));
   }
 
@@ -68,13 +89,13 @@ public final class IdLifetime implements Extension {
    * longer time could fill the table and so stop a caller that works today.
    */
   public void noteOnHeap(HostedEntry request) {
-    long millis = ownMillis;
+    long millis = heapMillis;
     if (request instanceof HostedEntry.Once once && StoredIds.covers(once)) {
       millis = once.ttlMillis();
     } else if (request instanceof HostedEntry.Prepare ticket) {
       millis = ticket.keepMillis();
     }
-    if (millis < ownMillis) {
+    if (millis < heapMillis) {
       boolean isNews = recent().isEmpty();
       latest = new Shorter(millis, process.nanoTime());
       if (isNews) {
@@ -88,7 +109,7 @@ public final class IdLifetime implements Extension {
     String text =
         "%s is %d s at the leader, but a caller has its request ids or tickets kept for only %d s,"
             + " so a later retry can be applied again";
-    return recent().map(it -> text.formatted(SETTING, ownMillis / 1000, it.millis() / 1000));
+    return recent().map(it -> text.formatted(SETTING, heapMillis / 1000, it.millis() / 1000));
   }
 
   private Optional<Shorter> recent() {

@@ -134,12 +134,20 @@ class SuspendedKeysTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 9900", "1, 25000"})
-  void slowCommand_isCommittedByDefault_unlessItsLeaderWouldHandOver(int nodes, int millis) {
+  @CsvSource({"3, 9900", "1, 9900"})
+  void slowCommand_isCommittedByDefault_withinTheStallTimeout(int nodes, int millis) {
     start(nodes, "auto", state -> pause(Duration.ofMillis(millis)));
 
     assertThat(outcome("shop", "add")).isEqualTo("done");
     assertThat(runs).isOne();
+  }
+
+  @Test
+  void slowCommand_isAbortedByDefault_atTheOnlyVoter() {
+    start(1, "auto", state -> work(12, SuspendedKeysTest::heedInterrupt));
+
+    assertThat(outcome("shop", "add")).isEqualTo("key-suspended");
+    assertThat(outcome(neighbour(), "add")).isEqualTo("done");
   }
 
   @Test

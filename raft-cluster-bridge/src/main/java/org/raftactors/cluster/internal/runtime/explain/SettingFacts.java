@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.raftactors.internal.commands.post.IdLifetime;
 
 /**
  * The settings of a node that should be the same on all nodes.
@@ -26,7 +27,6 @@ public record SettingFacts(
   private static final List<String> TIMES =
       List.of(
           "node.hello-interval",
-          "node.client.exactly-once.id-time-to-live",
           "node.repair-after",
           "node.split-grace",
           "partition.election-timeout-min",
@@ -45,6 +45,7 @@ public record SettingFacts(
   public static SettingFacts of(Config config, List<String> doubts, Optional<String> shortIds) {
     Map<String, String> values = new TreeMap<>();
     TIMES.forEach(key -> values.put(ROOT + key, config.getDuration(ROOT + key).toMillis() + " ms"));
+    values.put(IdLifetime.SETTING, IdLifetime.inRows(config).toMillis() + " ms");
     String entry = ROOT + "partition.max-entry-bytes";
     values.put(entry, config.getBytes(entry) + " bytes");
     String comparison = ROOT + "partition.compare-state-every";
