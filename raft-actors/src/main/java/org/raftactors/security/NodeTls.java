@@ -74,9 +74,9 @@ public final class NodeTls {
     List<TextFile> allButKey = new ArrayList<>(read);
     allButKey.remove(1);
     List<String> unread = allButKey.stream().flatMap(file -> Pem.unread(file).stream()).toList();
-    // Only a change is refused: release 0.2.0 starts with such a file, and renews the others.
+    // An unread certificate shuts a peer out, but an unread list would let a revoked peer in.
     for (String problem : unread) {
-      if (previous != null && !previous.unread().contains(problem)) {
+      if (problem.startsWith(CRL) || (previous != null && !previous.unread().contains(problem))) {
         throw new IllegalArgumentException(problem);
       }
     }

@@ -308,6 +308,13 @@ class NodeTlsTest {
   }
 
   @Test
+  void start_isRefused_ifARevocationListIsNotRead() throws Exception {
+    n1.write("crl", ca.revoke() + "0\1\2\6");
+
+    assertThatThrownBy(() -> n1.start("n1")).hasMessageContainingAll("tls.crl", "-inform DER");
+  }
+
+  @Test
   void nodeThatStartsWithAnUnreadPart_reportsItAndStillRenews() throws Exception {
     n1.write("ca", ca.certificate + "0\1\2\6");
     Security restarted = n1.start("n1");
