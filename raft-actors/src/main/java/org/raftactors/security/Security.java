@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
  * mark. Text around the PEM blocks is ignored. OpenSSL's {@code TRUSTED CERTIFICATE} blocks count
  * as certificates, unless their trust settings reject a usage or do not include TLS servers. DER,
  * PKCS#7 and a block whose first line is damaged cannot be read. If such content appears while the
- * node runs, the node keeps its earlier files. At a start, the node refuses such a file of revocation lists. Otherwise it uses the rest of the file, and
- * reports the problem in its log and in its explanations.
+ * node runs, the node keeps its earlier files. At a start, the node refuses such a file of
+ * revocation lists. Otherwise it uses the rest of the file, and reports the problem in its log and
+ * in its explanations.
  *
  * <p>After a renewal, replication links reconnect at once. Remoting keeps its connections until the
  * old certificate expires or is revoked, and then reconnects in about a second. Requests that are

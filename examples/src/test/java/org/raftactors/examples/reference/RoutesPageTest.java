@@ -49,8 +49,8 @@ class RoutesPageTest {
 
       The column *Role* names the lowest role that an [access token](security.md#tokens) must have. The roles are `monitor`,
       `read`, `write` and `admin`, and each role includes the roles before it. Send the token as `Authorization: Bearer TOKEN`.
-      **A server without tokens lets every caller use every route**, except that the server for operators then serves only
-      health checks and metrics [beyond loopback](security.md#tokens).
+      Without a file of tokens, the server for operators accepts only its [local token](security.md#the-local-token), and **the
+      key-value service lets every caller use every route**. Below `admin`, answers lack all sentences that may name a key or quote an exception.
 
       These statuses have the same meaning on all routes. The tables do not repeat 400, 401 and 403.
 
