@@ -124,7 +124,7 @@ public record PartitionSettings(
    */
   public static PartitionSettings of(Config config) {
     PartitionSettings settings = PartitionSection.read(config);
-    SettingNames.warn(config);
+    SettingNames.checkAndWarn(config);
     return settings;
   }
 }

@@ -83,7 +83,7 @@ public final class RocksDbLogs {
               .formatted(key, journal, NodePlugins.JOURNAL));
     }
     requireDirectory(system);
-    SettingNames.warn(system.settings().config());
+    SettingNames.checkAndWarn(system.settings().config());
     return StorageSettings.partitionSettings(system.settings().config());
   }
 }

@@ -67,7 +67,7 @@ class SettingsTest {
     assertThat(config.getString("raft-actors.sleep.after")).isEqualTo("2s");
     assertThat(config.getStringList("pekko.cluster.roles")).isEmpty();
     assertThat(config.getObject("pekko.actor.serialization-bindings")).containsKey("java.net.URI");
-    assertThat(SettingNames.warnings(config)).isEmpty();
+    assertThat(SettingNames.check(config)).isEmpty();
   }
 
   @Test
@@ -135,7 +135,7 @@ class SettingsTest {
     var file = yaml("raft-actor.node.zone: a\nraft-actors.periodic-backups.directry: b");
     var variable = variables(Map.of("RAFTACTORS_ADMIN_SERVER_PROT", "1"));
 
-    assertThatThrownBy(() -> SettingNames.warnings(load(variable, file).config()))
+    assertThatThrownBy(() -> SettingNames.check(load(variable, file).config()))
         .message()
         .contains("raft-actor is no setting", "admin.server.prot is no setting")
         .contains("periodic-backups.directry is no setting", "[application.yml] - 2:")

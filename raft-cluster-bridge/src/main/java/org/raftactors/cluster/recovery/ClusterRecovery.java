@@ -108,7 +108,7 @@ public final class ClusterRecovery {
                 .getConfig(store)
                 .withFallback(config.getConfig(RocksDbStores.DEFAULT_STORE_PATH)),
             "mark-directory");
-    SettingNames.warn(config);
+    SettingNames.checkAndWarn(config);
     String kind = StorageSettings.partitionSettings(config).snapshots().store();
     if (!kind.equals(LocalSnapshotStore.Factory.class.getName())) {
       throw new IllegalArgumentException(

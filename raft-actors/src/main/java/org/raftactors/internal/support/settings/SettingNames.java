@@ -83,7 +83,7 @@ public final class SettingNames {
    * @return warnings about settings in other sections, which the application may read itself
    * @throws IllegalArgumentException naming each such setting, its place and the remedy
    */
-  public static List<String> warnings(Config config) {
+  public static List<String> check(Config config) {
     if (!config.isResolved()) {
       return List.of();
     }
@@ -102,8 +102,8 @@ public final class SettingNames {
   }
 
   /** Does the same, and logs the warnings. Call it once for each start. */
-  public static void warn(Config config) {
-    warnings(config).forEach(LOG::warn);
+  public static void checkAndWarn(Config config) {
+    check(config).forEach(LOG::warn);
   }
 
   /** Names what is no setting, and the settings of that section. */

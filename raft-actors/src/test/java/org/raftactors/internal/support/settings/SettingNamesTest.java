@@ -36,7 +36,7 @@ class SettingNamesTest {
     "replication-link.prt, raft-actors.replication-link.prt"
   })
   void unknownName_isRefused(String name, String message) {
-    assertThatThrownBy(() -> SettingNames.warnings(with("raft-actors." + name + " = 3")))
+    assertThatThrownBy(() -> SettingNames.check(with("raft-actors." + name + " = 3")))
         .hasMessageContainingAll(message, "Correct the name");
   }
 
@@ -50,13 +50,13 @@ class SettingNamesTest {
     }
     Config config =
         all.withOnlyPath("raft-actors").withFallback(ConfigFactory.defaultReference()).resolve();
-    assertThat(SettingNames.warnings(config)).isEmpty();
+    assertThat(SettingNames.check(config)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"raft-actor", "raftActors", "raft_actors", "raft.actors", "ratf-actors"})
   void misspelledPrefix_isRefused(String prefix) {
-    assertThatThrownBy(() -> SettingNames.warnings(with(prefix + ".tails.memory = 1 MiB")))
+    assertThatThrownBy(() -> SettingNames.check(with(prefix + ".tails.memory = 1 MiB")))
         .hasMessageContainingAll(prefix + " is no setting", "begin with raft-actors");
   }
 
@@ -73,7 +73,7 @@ class SettingNamesTest {
         "raft-actor.of-mine = 1, reactors.tails.a = 1, my.raft-actors.tails.a = 1"
       })
   void applicationSettings_areAccepted(String text) {
-    assertThat(SettingNames.warnings(with(text))).isEmpty();
+    assertThat(SettingNames.check(with(text))).isEmpty();
   }
 
   @ParameterizedTest
@@ -85,7 +85,7 @@ class SettingNamesTest {
         "\"raft-actors.tails\" { memory = 1 MiB }"
       })
   void misplacedSetting_isReported(String text) {
-    assertThat(SettingNames.warnings(with(text)))
+    assertThat(SettingNames.check(with(text)))
         .singleElement()
         .asString()
         .contains("does not set raft-actors.tails.memory");
@@ -106,7 +106,7 @@ class SettingNamesTest {
     ClassLoader before = thread.getContextClassLoader();
     try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
       thread.setContextClassLoader(loader);
-      assertThat(SettingNames.warnings(ConfigFactory.load())).isEmpty();
+      assertThat(SettingNames.check(ConfigFactory.load())).isEmpty();
     } finally {
       thread.setContextClassLoader(before);
     }
@@ -123,9 +123,9 @@ class SettingNamesTest {
     for (Config own :
         List.of(parsed, ConfigFactory.parseMap(Map.of("config.file", file.toString())))) {
       if (parsed.hasPath("raft-actors")) {
-        assertThat(SettingNames.warnings(ConfigFactory.load(own))).isEmpty();
+        assertThat(SettingNames.check(ConfigFactory.load(own))).isEmpty();
       } else {
-        assertThatThrownBy(() -> SettingNames.warnings(ConfigFactory.load(own)))
+        assertThatThrownBy(() -> SettingNames.check(ConfigFactory.load(own)))
             .hasMessageStartingWith(file + " has lines that end in a bare carriage return");
       }
     }

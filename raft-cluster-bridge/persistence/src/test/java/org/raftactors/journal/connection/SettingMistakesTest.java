@@ -109,8 +109,7 @@ class SettingMistakesTest {
   private static List<String> warnings(String text) {
     Config config = load(text);
     try {
-      return Stream.concat(
-              SettingNames.warnings(config).stream(), SettingMistakes.in(config).stream())
+      return Stream.concat(SettingNames.check(config).stream(), SettingMistakes.in(config).stream())
           .toList();
     } catch (IllegalArgumentException refusal) {
       return List.of(refusal.getMessage());

@@ -11,14 +11,14 @@ class SlipsTest {
   @Test
   void slipOnAnotherNode_isLoggedAndExplained() {
     try (var cluster = new SteeredCluster(3, Map.of())) {
-      cluster.node(2).settings().put("raft-actors.log-archive.keep", "300s");
+      cluster.node(2).settings().put("raft-actors.partition.log-kept-for-readers-bytes", "1MiB");
       cluster.start();
 
-      assertThat(cluster.warnings("log-archive.keep = 300s")).isOne();
+      assertThat(cluster.warnings("log-kept-for-readers-bytes = 1MiB")).isOne();
       assertThat(cluster.explain().findings())
           .singleElement()
           .asString()
-          .contains("setting-doubtful", "n2 has", "keep = 300s", "m means minutes");
+          .contains("setting-doubtful", "n2 has", "unread entries are deleted");
     }
   }
 }

@@ -9,6 +9,7 @@ import org.raftactors.backup.PeriodicBackups;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
+import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.settings.SettingsReader;
@@ -35,7 +36,7 @@ public final class ScheduledBackups {
   public static void planIfSet(ActorSystem<?> system, NodeState state, NodeBackups backups) {
     var reader = SettingsReader.of(system.settings().config(), "raft-actors.periodic-backups");
     String location = reader.text("directory");
-    if (location.isBlank()) {
+    if (ArchiveSettings.place(reader).isEmpty()) {
       return;
     }
     Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));

@@ -227,9 +227,9 @@ enum Code {
    */
   IDS_EXPIRE_EARLY,
   /**
-   * A setting of the node is probably a slip: a very short retention, a tiny reserve, a missing
-   * unit, an unknown name, a place for backups that overlaps with another place, or a value that
-   * does not fit other settings. Or no setting has come from a file that the JVM was told to read.
+   * A setting of the node is probably a slip: a very short time, a tiny reserve, a place for
+   * backups that overlaps with another place, or a value that does not fit other settings. Or no
+   * setting has come from a file that the JVM was told to read.
    */
   SETTING_DOUBTFUL,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */

@@ -31,7 +31,7 @@ public record ArchiveSettings(
   public static ArchiveSettings read(Config config) {
     SettingsReader in = SettingsReader.of(config, PATH);
     Duration every = in.duration("every", Duration.ofSeconds(1), Duration.ofSeconds(30));
-    String directory = in.text("directory").strip();
+    String directory = place(in);
     String store = in.text("store").strip();
     var settings =
         new ArchiveSettings(
@@ -49,6 +49,11 @@ public record ArchiveSettings(
         "empty if directory is set");
     in.refuseOtherKeys("blocking-dispatcher");
     return settings;
+  }
+
+  /** Reads the directory of an archive or of backups, which is empty for the word {@code none}. */
+  public static String place(SettingsReader in) {
+    return in.is("directory", "none") ? "" : in.text("directory").strip();
   }
 
   public boolean isOn() {

@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.support.storage;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds valid settings that delete data early or take its protection away, and so are probably
- * slips. Earlier releases accept them, so they only cause a warning and a finding of explain.
+ * slips. They can also be meant, so they only cause a warning and a finding of explain.
  */
 public final class DoubtfulSettings {
   private static final String PARTITION = "raft-actors.partition.";
@@ -34,10 +33,10 @@ public final class DoubtfulSettings {
   private DoubtfulSettings(Config config, ProcessEnvironment process) {
     this.config = config;
     this.process = process;
-    this.doubts = new ArrayList<>(SettingNames.warnings(config));
+    this.doubts = new ArrayList<>(SettingNames.check(config));
   }
 
-  /** Logs and returns each doubt, including those about unknown names and unread sources. */
+  /** Logs and returns each doubt. It throws for an unknown name or a missing unit. */
   public static List<String> warn(Config config, ProcessEnvironment process) {
     var found = new DoubtfulSettings(config, process);
     String store = config.getString(NodePlugins.JOURNAL + ".store") + ".";
@@ -48,13 +47,8 @@ public final class DoubtfulSettings {
     return List.copyOf(found.doubts);
   }
 
-  /** Tells whether periodic backups are deleted so soon that nobody would notice damage in time. */
-  public static boolean keepsUnderAnHour(long keep, Duration every) {
-    return every.multipliedBy(keep).toHours() < 1;
-  }
-
   private void values(String store) {
-    minutes(ARCHIVE + "keep", 360, "older restore points are deleted");
+
     minutes(ONCE + "id-time-to-live", 2, "a later retry is applied again");
     minutes(ONCE + "session-time-to-live", 1, "a short outage loses outcomes");
     minutes("raft-actors.node.repair-after", 1, "a restarting node loses its replicas");
@@ -75,10 +69,6 @@ public final class DoubtfulSettings {
         store + "mark-interval",
         path -> config.getDuration(path).toMinutes() > 0,
         "is a minute or more, and a loss of the writes of that time goes unnoticed");
-    check(
-        BACKUPS + "every",
-        path -> keepsUnderAnHour(config.getInt(BACKUPS + "keep"), config.getDuration(path)),
-        "deletes each backup within an hour, since " + BACKUPS + "keep counts backups" + MINUTES);
   }
 
   private void minutes(String path, int least, String harm) {
@@ -87,7 +77,7 @@ public final class DoubtfulSettings {
   }
 
   private void mebibytes(String path, long least, String harm) {
-    String doubt = "is less than %d MiB, so %s. A number without a unit means bytes";
+    String doubt = "is less than %d MiB, so %s";
     check(path, any -> config.getBytes(path) < least << 20, doubt.formatted(least, harm));
   }
 

@@ -21,6 +21,7 @@ class ArchiveSettingsTest {
   @Test
   void archive_isOffUntilItHasAPlace() {
     assertThat(read("").isOn()).isFalse();
+    assertThat(read("directory = none").isOn()).isFalse();
     assertThat(read("directory = /mnt").isOn()).isTrue();
     assertThat(read("store = a.B").isOn()).isTrue();
     assertThat(read("").upkeepEvery()).isEqualTo(Duration.ofHours(1));
