@@ -6,12 +6,14 @@ import org.raftactors.ApplyContext;
 import org.raftactors.examples.billing.Protocol.Cancel;
 import org.raftactors.examples.billing.Protocol.Charged;
 import org.raftactors.examples.billing.Protocol.Claim;
+import org.raftactors.examples.billing.Protocol.ClaimNumber;
 import org.raftactors.examples.billing.Protocol.Claimed;
 import org.raftactors.examples.billing.Protocol.Command;
 import org.raftactors.examples.billing.Protocol.Customer;
 import org.raftactors.examples.billing.Protocol.Declined;
 import org.raftactors.examples.billing.Protocol.Delete;
 import org.raftactors.examples.billing.Protocol.Done;
+import org.raftactors.examples.billing.Protocol.GetClaim;
 import org.raftactors.examples.billing.Protocol.GetCustomer;
 import org.raftactors.examples.billing.Protocol.GetInvoice;
 import org.raftactors.examples.billing.Protocol.GetSubscription;
@@ -87,7 +89,22 @@ public record Billing(long centsPerSeat, Invoices invoices)
     } else if (!known.email().equals(it.email())) {
       return new Declined("the id '" + it.customer() + "' is taken, or was deleted");
     }
-    return new Done();
+    return new ClaimNumber(failedClaims(rows));
+  }
+
+  private static int failedClaims(Rows rows) {
+    return rows.get("failed-claims", Integer.class).orElse(0);
+  }
+
+  private static void failClaim(Rows rows) {
+    rows.put("failed-claims", Integer.class, failedClaims(rows) + 1);
+  }
+
+  /** Only the last claim of a customer can succeed. */
+  private static Optional<Result> outcome(Rows rows, GetClaim claim) {
+    return claim.number() < failedClaims(rows)
+        ? Optional.of(new Declined("the claim has failed"))
+        : customer(rows).filter(it -> it.standing() != Standing.CLAIMING).map(it -> new Done());
   }
 
   /** One key decides who gets an address, so two customers cannot both get it. */
@@ -103,6 +120,7 @@ public record Billing(long centsPerSeat, Invoices invoices)
       rows.put("customer", Customer.class, new Customer(Standing.ACTIVE, customer.email()));
     } else if (customer.standing() == Standing.CLAIMING) {
       rows.delete("customer");
+      failClaim(rows);
     }
   }
 
@@ -150,6 +168,9 @@ public record Billing(long centsPerSeat, Invoices invoices)
     if (old == null) {
       return new Missing();
     } else if (old.standing() != Standing.DELETED) {
+      if (old.standing() == Standing.CLAIMING) {
+        failClaim(rows);
+      }
       rows.put("customer", Customer.class, new Customer(Standing.DELETED, ""));
       for (Row row : rows.scan(RowRange.withPrefix("subscription/"), Integer.MAX_VALUE)) {
         String ended = row.name().replaceFirst("subscription/", "ended/");
@@ -167,6 +188,8 @@ public record Billing(long centsPerSeat, Invoices invoices)
     Optional<? extends Result> found;
     if (query instanceof GetCustomer) {
       found = customer(rows);
+    } else if (query instanceof GetClaim it) {
+      found = outcome(rows, it);
     } else if (query instanceof GetSubscription it) {
       found = subscription(rows, it.subscription());
     } else if (query instanceof GetInvoice it) {

@@ -10,10 +10,12 @@ import java.util.function.Predicate;
 import org.raftactors.cluster.WebCallers;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.examples.billing.Protocol.Cancel;
+import org.raftactors.examples.billing.Protocol.ClaimNumber;
 import org.raftactors.examples.billing.Protocol.Command;
 import org.raftactors.examples.billing.Protocol.Customer;
 import org.raftactors.examples.billing.Protocol.Declined;
 import org.raftactors.examples.billing.Protocol.Delete;
+import org.raftactors.examples.billing.Protocol.GetClaim;
 import org.raftactors.examples.billing.Protocol.GetCustomer;
 import org.raftactors.examples.billing.Protocol.GetInvoice;
 import org.raftactors.examples.billing.Protocol.GetOwner;
@@ -79,22 +81,24 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
             it -> completedStage(WebReply.of(400, "'" + it + "' is not one of these:\n" + RULES)));
   }
 
-  /** Answers when the key of the address has granted or refused it. */
+  /**
+   * Answers when the key of the address has granted or refused it. A retry with an id gets the
+   * number of its first claim, and so that claim's outcome.
+   */
   private CompletionStage<WebReply> register(WebCall call) {
     String email = call.path("email");
-    var claiming = new Customer(Standing.CLAIMING, email);
     var active = new Customer(Standing.ACTIVE, email);
     var refused = new Declined("the address '" + email + "' is taken");
     return write(call, new Register(customer(call), email))
         .thenCompose(
             written ->
-                written.status() != 200
-                    ? completedStage(written)
-                    : readWhen(
+                written.body() instanceof ClaimNumber claim
+                    ? readWhen(
                         call,
-                        new GetCustomer(customer(call)),
-                        found -> !found.equals(claiming),
-                        found -> reply(found.equals(active) ? active : refused)));
+                        new GetClaim(customer(call), claim.number()),
+                        found -> !(found instanceof Missing),
+                        found -> reply(found instanceof Declined ? refused : active))
+                    : completedStage(written));
   }
 
   private CompletionStage<WebReply> subscribe(WebCall call) {

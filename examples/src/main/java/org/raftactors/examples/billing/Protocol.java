@@ -96,6 +96,9 @@ public interface Protocol {
 
   record GetCustomer(String customer) implements Query, OfCustomer {}
 
+  /** Finds {@link Done} or {@link Declined} once the claim has ended, and then always the same. */
+  record GetClaim(String customer, int number) implements Query, OfCustomer {}
+
   record GetSubscription(String customer, String subscription) implements Query, OfCustomer {}
 
   record GetInvoice(String customer, String invoice) implements Query, OfCustomer {}
@@ -138,6 +141,9 @@ public interface Protocol {
   }
 
   record Owner(String customer) implements Result {}
+
+  /** The answer to {@link Register}. The number counts the customer's earlier, failed claims. */
+  record ClaimNumber(int number) implements Result {}
 
   record Done() implements Result {}
 

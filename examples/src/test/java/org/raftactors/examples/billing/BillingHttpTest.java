@@ -155,6 +155,27 @@ class BillingHttpTest {
   }
 
   @Test
+  void retryOfARegistration_getsItsFirstAnswer_afterLaterChanges() {
+    try (TestCluster cluster = cluster()) {
+      var routes = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1)).routes();
+      String steps =
+          """
+          200 1 PUT /customers/ann/email/a@example.com
+          409 2 PUT /customers/bob/email/a@example.com
+          200 3 DELETE /customers/ann
+          200 1 PUT /customers/ann/email/a@example.com
+          200 4 PUT /customers/bob/email/b@example.com
+          409 2 PUT /customers/bob/email/a@example.com
+          """;
+      for (String step : steps.lines().toList()) {
+        String[] words = step.split(" ", 3);
+        var reply = routes.answer(words[2], Map.of("Idempotency-Key", words[1]), "");
+        assertThat(cluster.await(reply).status()).as(step).hasToString(words[0]);
+      }
+    }
+  }
+
+  @Test
   void rejectedRequest_isToldToRepeat() {
     BillingApi stopped;
     try (TestCluster cluster = cluster()) {
