@@ -29,6 +29,7 @@ import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.Fingerprints;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HybridClock;
 import org.raftactors.core.hosted.Id;
@@ -202,6 +203,26 @@ final class HostedRequests<C, R> {
           ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, within));
     }
     return once(key, Body.NONE, id, within, end -> outcome(end, answer -> Done.getInstance()));
+  }
+
+  /**
+   * Renews an id, or {@linkplain Fingerprints#RESERVED reserves} it where that is possible. The
+   * result is {@code DONE} if the partition has it with this fingerprint.
+   */
+  CompletionStage<ProposalResult<Outcome.Kind>> hold(String key, RequestId id, Duration within) {
+    if (id.fingerprint(false) != Fingerprints.RESERVED && !mayRenew()) {
+      return CompletableFuture.completedFuture(
+          ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, Duration.ZERO));
+    }
+    return once(
+        key,
+        Body.NONE,
+        id,
+        within,
+        end ->
+            end instanceof HostedEnd.Answered answer
+                ? new ProposalResult.Committed<>(answer.outcome().kind(), answer.token())
+                : outcome(end, answer -> answer.outcome().kind()));
   }
 
   /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
@@ -455,7 +476,7 @@ final class HostedRequests<C, R> {
     if (end instanceof HostedEnd.Answered answer) {
       return switch (answer.outcome().kind()) {
         case LOST -> new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
-        case MISMATCH -> throw new RequestIdReusedException();
+        case MISMATCH -> throw new RequestIdReusedException(answer.outcome().index());
         default -> new ProposalResult.Committed<>(value.apply(answer), answer.token());
       };
     } else if (end instanceof HostedEnd.Unanswered unanswered) {

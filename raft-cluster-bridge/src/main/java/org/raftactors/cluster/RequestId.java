@@ -44,7 +44,7 @@ public final class RequestId {
   /** True if the fingerprint is still to be computed from the encoded commands. */
   private final boolean awaitsCommands;
 
-  private RequestId(String text, long fingerprint) {
+  RequestId(String text, long fingerprint) {
     this(text, fingerprint, false);
   }
 
@@ -102,7 +102,7 @@ public final class RequestId {
    * @return the id
    */
   public static RequestId of(String id, byte[] content) {
-    return new RequestId(id, sha256(content).getLong());
+    return new RequestId(id, fingerprintOf(content));
   }
 
   /**
@@ -123,6 +123,10 @@ public final class RequestId {
     units.asCharBuffer().put(text);
     ByteBuffer digest = sha256(units.array());
     return new Id(digest.getLong(), digest.getLong());
+  }
+
+  static long fingerprintOf(byte[] content) {
+    return sha256(content).getLong();
   }
 
   private static ByteBuffer sha256(byte[] bytes) {

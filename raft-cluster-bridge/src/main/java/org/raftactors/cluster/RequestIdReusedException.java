@@ -7,10 +7,14 @@ package org.raftactors.cluster;
 public final class RequestIdReusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  RequestIdReusedException() {
+  /** The stored fingerprint if it names the holder of the id, and otherwise 0. */
+  final long holder;
+
+  RequestIdReusedException(long holder) {
     super(
         "the request id was used for this key with other content, and this request was not applied:"
             + " each request needs an id of its own. The earlier request with this id may have been"
             + " applied");
+    this.holder = holder;
   }
 }

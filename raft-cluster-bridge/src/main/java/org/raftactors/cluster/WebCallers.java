@@ -1,7 +1,5 @@
 package org.raftactors.cluster;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -45,13 +43,14 @@ import org.raftactors.internal.support.tracing.Tracing;
 @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only to themselves.
 public final class WebCallers<C, Q, R> {
 
-  private static final String ID = "Idempotency-Key";
   private static final String TIMEOUT = "Request-Timeout-Ms";
   private static final Pattern MILLIS = Pattern.compile("0*[1-9]\\d{0,7}");
-  private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
   private static final Duration USUAL_WAIT = Duration.ofMillis(250);
   private static final WebReply REUSED =
-      WebReply.of(422, "This " + ID + " was used for another request.");
+      WebReply.of(
+          422,
+          "This Idempotency-Key was used for another request, or with another header"
+              + " Authorization.");
   private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
   private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
   private static final WebReply NO_OUTCOME =
@@ -81,9 +80,10 @@ public final class WebCallers<C, Q, R> {
   }
 
   /**
-   * Applies a command once for the request's header {@code Idempotency-Key}. A request without that
-   * header gets 400, and another request with the same key and id gets 422. One request can write
-   * only one command for each key, and the stage of another one fails.
+   * Applies a command once for the request's {@linkplain WebRequest#withCaller caller} and its
+   * header {@code Idempotency-Key}. A request without that header gets 400, and another request of
+   * the caller with the same key and id gets 422. One request can write only one command for each
+   * key, and the stage of another one fails.
    *
    * @param request the HTTP request
    * @param command the command, which should have been validated
@@ -92,26 +92,13 @@ public final class WebCallers<C, Q, R> {
    */
   public CompletionStage<WebReply> write(
       WebRequest request, C command, Function<? super R, WebReply> ofResult) {
-    String id = new String(request.header(ID).orElse("").getBytes(ISO_8859_1), UTF_8);
-    if (id.isBlank()) {
-      return refuse("'" + request + "' needs a unique id in the header " + ID + ".");
-    }
-    if (id.indexOf(NOT_UTF_8) >= 0) { // Different ids would become equal.
-      return refuse("The header " + ID + " must be ASCII or UTF-8, but is '" + id + "'.");
-    }
-    return admit(
-        request,
-        () -> request.useId(client, client.keys().ofCommand(command)),
-        client.hosted().deadline(),
-        (key, within) ->
-            client
-                .proposeOnce(key, command, RequestId.of(id, request.idContent()), within)
-                .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult)));
+    return writeOnce(request, command, false, request.counted(ofResult));
   }
 
   /**
-   * Applies a command without an id. <b>A caller's retry can apply it again</b>, also after a later
-   * command, so use this only for commands whose repetition does no harm.
+   * Applies a command once if the request has the header {@code Idempotency-Key}. <b>Without that
+   * header, a caller's retry can apply it again</b>, also after a later command, so use this only
+   * for commands whose repetition does no harm. One request can write several commands for a key.
    *
    * @param request the HTTP request
    * @param command the command, which should have been validated
@@ -120,6 +107,10 @@ public final class WebCallers<C, Q, R> {
    */
   public CompletionStage<WebReply> writeRepeatable(
       WebRequest request, C command, Function<? super R, WebReply> ofResult) {
+    Function<R, WebReply> counted = request.counted(ofResult);
+    if (request.header(IdempotencyKey.HEADER).isPresent()) {
+      return writeOnce(request, command, true, counted);
+    }
     return admit(
         request,
         () -> client.keys().ofCommand(command),
@@ -127,7 +118,32 @@ public final class WebCallers<C, Q, R> {
         (key, within) ->
             client
                 .propose(key, command, within)
-                .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult)));
+                .thenApply(outcome -> WebReply.ofWrite(outcome, counted)));
+  }
+
+  private CompletionStage<WebReply> writeOnce(
+      WebRequest request, C command, boolean isRepeatable, Function<R, WebReply> ofResult) {
+    IdempotencyKey header;
+    try {
+      header = IdempotencyKey.of(request);
+    } catch (IllegalArgumentException e) {
+      return refuse(String.valueOf(e.getMessage()));
+    }
+    return completedFuture(command)
+        .thenCompose(
+            any -> {
+              String key = client.keys().ofCommand(command);
+              String part = isRepeatable ? request.nameRepeatable(client, key, command) : null;
+              return admit(
+                  request,
+                  () -> isRepeatable ? key : request.useId(client, key),
+                  client.hosted().deadline(),
+                  (same, within) -> {
+                    var write = new WebWrite<>(client, request, header, key, command, within);
+                    return (part == null ? write.once() : write.onceAs(part))
+                        .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult));
+                  });
+            });
   }
 
   /**

@@ -3,18 +3,22 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Id;
 
 /**
  * One HTTP request, as any server passes it to {@link WebCallers}. A retry is recognized by its
- * header {@code Idempotency-Key}, and must have the same method, path, query and body.
+ * {@linkplain #withCaller caller} and its header {@code Idempotency-Key}, and must have the same
+ * method, path, query and body.
  */
 public class WebRequest {
 
@@ -27,7 +31,10 @@ public class WebRequest {
   private final Function<String, @Nullable String> headers;
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private final CompletableFuture<Void> waitsEnded = new CompletableFuture<>();
-  private final Set<List<Object>> keysWithId = new HashSet<>();
+  private final Map<List<Object>, Integer> writes = new HashMap<>();
+  private final AtomicInteger uncommitted = new AtomicInteger();
+  private volatile String caller = "";
+  private @Nullable String randomId;
   private volatile @Nullable String content;
   private @Nullable Long firstUse;
 
@@ -38,7 +45,8 @@ public class WebRequest {
    * @param path the decoded path
    * @param query the text after the question mark as it was sent, which is empty if there is none
    * @param body the bytes as they were sent, which nobody may change afterwards
-   * @param headers finds a header by its name, with one character for each byte, or returns null
+   * @param headers finds a header by its name, with one character for each byte, or returns null.
+   *     It joins the values of a repeated {@code Idempotency-Key} with line feeds.
    */
   public WebRequest(
       String method,
@@ -59,6 +67,48 @@ public class WebRequest {
    */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.apply(name));
+  }
+
+  /**
+   * Names the authenticated caller, so that its ids are separate from those of other callers. Call
+   * this before the request writes. Without a name, all callers share their ids, and a retry must
+   * repeat the header {@code Authorization}.
+   *
+   * @param name the same in every retry, such as the number of a customer, and so never a token
+   * @return this request
+   */
+  public WebRequest withCaller(String name) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("the name of a caller must not be empty");
+    }
+    caller = name;
+    return this;
+  }
+
+  /**
+   * {@return a UUID that depends only on the caller and the header {@code Idempotency-Key}} Use it
+   * to name what the request creates, such as an order or a payment, so that a retry finds that
+   * again. Without a valid header, it is random.
+   */
+  public synchronized String id() {
+    try { // Applications store this text, so its computation can never change.
+      Id hash = RequestId.hash(IdempotencyKey.of(this).of(caller));
+      long withVersion = (hash.high() & ~0xf000L) | 0x8000L;
+      return new UUID(withVersion, (hash.low() & (-1L >>> 2)) | Long.MIN_VALUE).toString();
+    } catch (IllegalArgumentException invalid) { // A write refuses the request, if it needs an id.
+      randomId = randomId != null ? randomId : UUID.randomUUID().toString();
+      return randomId;
+    }
+  }
+
+  /**
+   * {@return false if a status reports success, although a write of this request is not known to be
+   * committed} The server then sends 500. Each status below 400 reports success, except 202.
+   *
+   * @param status the status that the route has chosen
+   */
+  public boolean allows(int status) {
+    return status >= 400 || status == 202 || uncommitted.get() == 0;
   }
 
   /**
@@ -97,6 +147,20 @@ public class WebRequest {
     return line;
   }
 
+  /** Returns the name of the caller, which is empty if there is none. */
+  String caller() {
+    return caller;
+  }
+
+  /** Notes that a write begins. Only a committed write reaches the returned function. */
+  <R> Function<R, WebReply> counted(Function<? super R, WebReply> ofResult) {
+    uncommitted.incrementAndGet();
+    return result -> {
+      uncommitted.decrementAndGet();
+      return ofResult.apply(result);
+    };
+  }
+
   CompletableFuture<Void> abandoned() {
     return abandoned;
   }
@@ -115,11 +179,18 @@ public class WebRequest {
 
   /** Returns the key. Its partition would take another command with this id for a retry. */
   synchronized String useId(RaftClient<?, ?, ?> client, String key) {
-    if (!keysWithId.add(List.of(client, key))) { // The same command can stand for a second piece.
+    // The same command can stand for a second piece.
+    if (writes.merge(List.of(client, key), 1, Integer::sum) > 1) {
       throw new IllegalStateException(
           "a request has one id, so it can write only one command for each key. Join the commands");
     }
     return key;
+  }
+
+  /** Tells a key's repeatable writes apart, also if a retry leaves out those of another class. */
+  synchronized String nameRepeatable(RaftClient<?, ?, ?> client, String key, Object command) {
+    String type = command.getClass().getSimpleName();
+    return type + " " + writes.merge(List.of(client, key, type), 1, Integer::sum);
   }
 
   /** Part of the stored format, because a partition keeps a hash of these bytes with each id. */

@@ -1,5 +1,6 @@
 package org.raftactors.examples.wallet;
 
+import static java.lang.Integer.parseInt;
 import static java.net.http.HttpRequest.BodyPublishers.noBody;
 import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -57,6 +58,10 @@ class WalletServerTest {
       assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
       assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
       assertThat(post("alice/deposit/999", "order-1")).startsWith("422");
+      assertThat(post("alice/deposit/100", "\"order-1\"")).isEqualTo("200 balance 100");
+      var twoIds =
+          request("alice/deposit/1").headers("Idempotency-Key", "a", "Idempotency-Key", "b");
+      assertThat(send(twoIds.POST(noBody()))).startsWith("400").contains("only once");
       assertThat(post("alice/withdraw/30", "order-2")).isEqualTo("200 balance 70");
       for (String refused : List.of("withdraw/71", "transfer/bob/71", "deposit/0")) {
         assertThat(post("alice/" + refused, refused)).isEqualTo("409 balance 70");
@@ -104,6 +109,32 @@ class WalletServerTest {
       assertThat(send(request("a%2fb")))
           .startsWith("400 'GET /a%2fb' is not a valid request.\nUse GET");
       assertThat(send(request("alice"))).isEqualTo("200 balance 100");
+    } finally {
+      stop(system);
+    }
+  }
+
+  @Test
+  void route_reportsNoSuccess_forAWriteThatIsNotCommitted() throws Exception {
+    ActorSystem<Void> system = start();
+    try {
+      var callers = new WebCallers<>(RaftNode.get(system).client(Wallet.application(system)), 1);
+      var careless =
+          new WebRoutes()
+              .on(
+                  "POST /{status}",
+                  call ->
+                      callers
+                          .write(call, new Wallet.Deposit("ann", 1), it -> WebReply.of(200, it))
+                          .thenApply(any -> WebReply.of(parseInt(call.path("status")), "")));
+      for (int status : List.of(200, 202, 204, 303, 409)) {
+        var refused = careless.answer("POST /" + status, Map.of(), "");
+        var done = careless.answer("POST /" + status, Map.of("Idempotency-Key", "" + status), "");
+
+        assertThat(Await.get(refused).status())
+            .isEqualTo(status == 202 || status == 409 ? status : 500);
+        assertThat(Await.get(done).status()).isEqualTo(status);
+      }
     } finally {
       stop(system);
     }

@@ -45,7 +45,7 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
      * commands, and has rolled their changes back. The result then holds the {@link Refusal}.
      */
     ROLLED_BACK(8),
-    /** The id belongs to another request. */
+    /** The id belongs to another request. The index is as {@link Fingerprints#mismatch} says. */
     MISMATCH(9),
     /** The ticket or id is unknown or forgotten, or the timer is not pending. */
     ABSENT(10),

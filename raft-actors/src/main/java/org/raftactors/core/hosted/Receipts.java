@@ -68,7 +68,9 @@ final class Receipts {
     if (receipt == null) {
       return null;
     }
-    return receipt.fingerprint == fingerprint ? receipt.outcome() : Outcome.of(Kind.MISMATCH);
+    return receipt.fingerprint == fingerprint
+        ? receipt.outcome()
+        : Fingerprints.mismatch(receipt.fingerprint);
   }
 
   /** Keeps a known outcome until a time at least. */

@@ -54,7 +54,10 @@ public final class StoredIds {
     return dropped;
   }
 
-  /** Returns the answer to a repeated request, or null if no section has its id. */
+  /**
+   * Returns the answer to a repeated request, or null if no section has its id. A {@linkplain
+   * Fingerprints#RESERVED reservation} always counts as repeated, so that its renewal stores it.
+   */
   public @Nullable Outcome find(Envelope request) {
     Once once = (Once) request.entry();
     Outcome found = null;
@@ -63,14 +66,15 @@ public final class StoredIds {
       byte[] value = sections.holdsIds(section) ? find(section, request) : null;
       if (value != null && (found == null || found.kind() == Outcome.Kind.MISMATCH)) {
         ByteBuffer in = ByteBuffer.wrap(value).position(ID_BYTES);
-        found =
-            in.getLong() == once.fingerprint()
-                ? Outcome.decode(Arrays.copyOfRange(value, OUTCOME, value.length))
-                : Outcome.of(Outcome.Kind.MISMATCH);
+        long stored = in.getLong();
+        found = Outcome.decode(Arrays.copyOfRange(value, OUTCOME, value.length));
         found = in.getLong() == log ? found : found.withoutEntry();
+        found = stored == once.fingerprint() ? found : Fingerprints.mismatch(stored);
       }
     }
-    return found;
+    boolean reserves =
+        once.fingerprint() == Fingerprints.RESERVED && once.body().isEmpty() && request.renews();
+    return found == null && reserves ? Outcome.of(Outcome.Kind.DONE) : found;
   }
 
   /** {@link Envelope#NO_OWNER} matches every owner, as it does on the heap. */

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One thread calls all handlers, so <b>a handler must not block</b>. Give blocking work to an
  * executor with a bounded queue. The stage may complete on any thread. If a handler throws, or its
- * stage fails, the caller gets 500.
+ * stage fails, the caller gets 500. The same holds if it reports success, by any status below 400
+ * except 202, although a write of its request is not committed.
  */
 public final class WebRoutes {
 
@@ -109,7 +110,13 @@ public final class WebRoutes {
     return completedFuture(call)
         .thenCompose(it -> handlerOf(it).apply(it))
         .thenApply(reply -> Objects.requireNonNull(reply, "the handler has returned no reply"))
+        .thenApply(reply -> call.allows(reply.status()) ? reply : claimsTooMuch())
         .exceptionally(WebRoutes::failed);
+  }
+
+  private static WebReply claimsTooMuch() {
+    LOG.warn("a route gets 500, as it reports success without a committed write. Return its reply");
+    return WebReply.of(500, "Unknown: the write may not be committed. Retry with the same id.");
   }
 
   static WebReply failed(Throwable failure) {

@@ -49,7 +49,8 @@ import org.raftactors.http.Connections.Connection;
  * </ul>
  *
  * <p>The requests of one connection are answered one after the other. A connection ends with a
- * reply of 503, so that rejections cannot take all of the server's time.
+ * reply of 503, so that rejections cannot take all of the server's time. A reply has {@code
+ * Cache-Control: no-store} and {@code X-Content-Type-Options: nosniff}, unless it sets them itself.
  */
 public final class WebServer implements AutoCloseable {
 
@@ -191,7 +192,8 @@ public final class WebServer implements AutoCloseable {
     }
     String target = new String(request.uri().getBytes(ISO_8859_1), UTF_8);
     long bytes = connection.held();
-    var call = WebCall.of(request.method().name(), target, request::getHeader, connection.begin());
+    var call =
+        WebCall.of(request.method().name(), target, it -> header(request, it), connection.begin());
     var reply = new CompletableFuture<WebReply>();
     bytesForRequests -= bytes;
     underWay.put(call, reply);
@@ -218,6 +220,12 @@ public final class WebServer implements AutoCloseable {
             thread);
   }
 
+  private static @Nullable String header(HttpServerRequest request, String name) {
+    return name.equalsIgnoreCase("Idempotency-Key") && request.headers().contains(name)
+        ? String.join("\n", request.headers().getAll(name))
+        : request.getHeader(name);
+  }
+
   private void refuse(HttpServerRequest request, Throwable fault) {
     int ofHeaders = fault instanceof TooLongHttpHeaderException ? 431 : 400;
     int status = fault instanceof TooLongHttpLineException ? 414 : ofHeaders;
@@ -242,6 +250,7 @@ public final class WebServer implements AutoCloseable {
         type = "application/json";
       }
       response.setStatusCode(reply.status()).headers().clear().add("content-type", type);
+      response.headers().add("cache-control", "no-store").add("x-content-type-options", "nosniff");
       reply.headers().forEach((name, it) -> response.putHeader(name.toLowerCase(Locale.ROOT), it));
     } catch (IOException | RuntimeException e) {
       send(request, WebRoutes.failed(e), ends);

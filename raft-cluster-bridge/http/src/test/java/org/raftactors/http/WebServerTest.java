@@ -49,6 +49,7 @@ class WebServerTest {
       case "busy" -> completedFuture(WebReply.of(503, "busy"));
       case "large" -> completedFuture(WebReply.of(200, "x".repeat(16 << 20)));
       case "json" -> completedFuture(WebReply.of(201, Map.of("a", 1)).withHeader("Location", "/b"));
+      case "cached" -> completedFuture(plain.withHeader("Cache-Control", "max-age=5"));
       case "split" -> completedFuture(plain.withHeader("A", "b\r\nC: d"));
       default -> CompletableFuture.supplyAsync(() -> plain);
     };
@@ -59,6 +60,15 @@ class WebServerTest {
     slowReply.complete(WebReply.of(200, ""));
     callers.close();
     server.close();
+  }
+
+  @Test
+  void reply_isNeitherStoredNorSniffed_unlessItSaysSo() throws IOException {
+    assertThat(callers.ask("GET /json"))
+        .contains("cache-control: no-store\r\n", "x-content-type-options: nosniff\r\n");
+    assertThat(callers.ask("GET /cached"))
+        .contains("cache-control: max-age=5\r\n", "nosniff")
+        .doesNotContain("no-store");
   }
 
   @Test

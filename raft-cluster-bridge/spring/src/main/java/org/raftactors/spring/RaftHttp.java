@@ -2,7 +2,6 @@ package org.raftactors.spring;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -14,8 +13,10 @@ import org.raftactors.cluster.WebRequest;
  * Answers the current request of Spring MVC through a client. A controller returns the stages of
  * these methods, and {@link WebCallers} describes their statuses, deadlines and limits.
  *
- * <p>A request gets a 2xx status only if all writes that it has begun here are committed. If its
- * controller claims success earlier or regardless, the caller gets 500.
+ * <p>A request gets a status below 400, other than 202, only if all writes that it has begun here
+ * are committed. If its controller claims success earlier or regardless, the caller gets 500.
+ *
+ * <p>An id belongs to the request's principal, so the ids of two signed-in callers are separate.
  *
  * <p>The methods find the request by their thread. In a later stage, use the result of {@link
  * #forRequest}. Functions and conditions run on the client's threads, and must not block.
@@ -27,7 +28,7 @@ import org.raftactors.cluster.WebRequest;
 public final class RaftHttp<C, Q, R> {
 
   private final WebCallers<C, Q, R> callers;
-  private final Supplier<Requests.Current> request;
+  private final Supplier<WebRequest> request;
 
   /**
    * Makes a further bean, as for a named application. The main application already has one.
@@ -38,14 +39,14 @@ public final class RaftHttp<C, Q, R> {
     this(callers, () -> Requests.current());
   }
 
-  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<Requests.Current> request) {
+  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<WebRequest> request) {
     this.callers = callers;
     this.request = request;
   }
 
   /** {@return an instance that answers the current request from any thread} */
   public RaftHttp<C, Q, R> forRequest() {
-    Requests.Current current = request.get();
+    WebRequest current = request.get();
     return new RaftHttp<>(callers, () -> current);
   }
 
@@ -57,8 +58,25 @@ public final class RaftHttp<C, Q, R> {
    * @return an instance that answers the current request from any thread
    */
   public RaftHttp<C, Q, R> withIdContent(String text) {
-    request.get().web().withIdContent(text);
+    request.get().withIdContent(text);
     return forRequest();
+  }
+
+  /**
+   * {@linkplain WebRequest#withCaller Names} the caller of the current request, if it has no
+   * principal, or if the principal's name is not unique or changes between retries.
+   *
+   * @param name the same in every retry, such as a tenant with the number of its customer
+   * @return an instance that answers the current request from any thread
+   */
+  public RaftHttp<C, Q, R> withCaller(String name) {
+    request.get().withCaller(name);
+    return forRequest();
+  }
+
+  /** {@return a {@linkplain WebRequest#id UUID} that all retries of the current request share} */
+  public String id() {
+    return request.get().id();
   }
 
   /**
@@ -79,11 +97,12 @@ public final class RaftHttp<C, Q, R> {
    * @return the reply
    */
   public CompletionStage<WebReply> write(C command, Function<? super R, WebReply> ofResult) {
-    return callers.write(request.get().web(), command, counted(ofResult));
+    return callers.write(request.get(), command, ofResult);
   }
 
   /**
-   * Applies a command without an id. <b>A caller's retry can apply it again.</b>
+   * Applies a command once if the request has the header {@code Idempotency-Key}. <b>Without that
+   * header, a caller's retry can apply it again.</b>
    *
    * @param command a command whose repetition does no harm, even after a later command
    * @param ofResult answers the committed command
@@ -91,7 +110,7 @@ public final class RaftHttp<C, Q, R> {
    */
   public CompletionStage<WebReply> writeRepeatable(
       C command, Function<? super R, WebReply> ofResult) {
-    return callers.writeRepeatable(request.get().web(), command, counted(ofResult));
+    return callers.writeRepeatable(request.get(), command, ofResult);
   }
 
   /**
@@ -112,7 +131,7 @@ public final class RaftHttp<C, Q, R> {
    * @return the reply
    */
   public CompletionStage<WebReply> read(Q query, Function<? super R, WebReply> ofResult) {
-    return callers.read(request.get().web(), query, ofResult);
+    return callers.read(request.get(), query, ofResult);
   }
 
   /**
@@ -130,17 +149,7 @@ public final class RaftHttp<C, Q, R> {
       Predicate<? super R> condition,
       Duration longest,
       Function<? super R, WebReply> ofResult) {
-    return callers.readWhen(request.get().web(), query, condition, longest, ofResult);
-  }
-
-  /** Tells the {@link SuccessGuard} of a write. Only a committed one reaches the function. */
-  private Function<R, WebReply> counted(Function<? super R, WebReply> ofResult) {
-    AtomicInteger uncommitted = request.get().uncommitted();
-    uncommitted.incrementAndGet();
-    return result -> {
-      uncommitted.decrementAndGet();
-      return ofResult.apply(result);
-    };
+    return callers.readWhen(request.get(), query, condition, longest, ofResult);
   }
 
   void endWaits() {

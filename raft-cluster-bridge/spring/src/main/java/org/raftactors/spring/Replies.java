@@ -65,8 +65,12 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
       ModelAndViewContainer container,
       NativeWebRequest request)
       throws Exception {
+    request.setAttribute(Requests.REPLIED, true, NativeWebRequest.SCOPE_REQUEST);
     HttpEntity<?> wrapper =
-        returned instanceof HttpEntity<?> own ? own : ResponseEntity.ok(returned);
+        returned instanceof HttpEntity<?> own
+            ? own
+            : new HttpEntity<>(
+                Objects.requireNonNull(returned, "the controller has returned no reply"));
     Object value = wrapper.getBody();
     WebReply reply;
     if (value instanceof ProposalResult<?> write) {
@@ -76,7 +80,11 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     } else {
       reply = (WebReply) Objects.requireNonNull(value, "the controller has returned no reply");
     }
-    int chosen = wrapper instanceof ResponseEntity<?> own ? own.getStatusCode().value() : 200;
+    int chosen = // The response has the status of a method's @ResponseStatus.
+        wrapper instanceof ResponseEntity<?> own
+            ? own.getStatusCode().value()
+            : Objects.requireNonNull(request.getNativeResponse(HttpServletResponse.class))
+                .getStatus();
     var entity = ResponseEntity.status(reply.status() == 200 ? chosen : reply.status());
     reply.headers().forEach(entity::header);
     // With a type, Spring does not negotiate, and so never answers an applied write with 406.
@@ -132,6 +140,7 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
     }
     response.setStatus(status);
     response.setContentType(TEXT);
+    SuccessGuard.addHeaders(response);
     try {
       response.getOutputStream().write(String.valueOf(text).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

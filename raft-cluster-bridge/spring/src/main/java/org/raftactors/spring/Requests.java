@@ -5,17 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.security.Principal;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.StringUtils;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -33,8 +34,8 @@ final class Requests {
   static final String BODY = Requests.class.getName() + ".body";
   static final String REQUEST = Requests.class.getName() + ".request";
 
-  /** A request, and the number of its writes that are not known to be committed. */
-  record Current(WebRequest web, AtomicInteger uncommitted) {}
+  /** Marks a request that {@link Replies} has answered. */
+  static final String REPLIED = Requests.class.getName() + ".replied";
 
   /** Ends a request before anything is proposed. */
   static final class Refusal extends RuntimeException {
@@ -56,14 +57,14 @@ final class Requests {
         : null;
   }
 
-  static Current current() {
+  static WebRequest current() {
     HttpServletRequest servlet = servlet();
     if (servlet == null) {
       throw new IllegalStateException(
           "This thread has no request of Spring MVC. Call RaftHttp.forRequest() in the controller's"
               + " method and use its result in later stages, or use the RaftClient");
     }
-    if (servlet.getAttribute(REQUEST) instanceof Current known) {
+    if (servlet.getAttribute(REQUEST) instanceof WebRequest known) {
       return known;
     }
     var context = RequestContextUtils.findWebApplicationContext(servlet);
@@ -72,25 +73,18 @@ final class Requests {
       throw new IllegalStateException( // Spring would send each reply as JSON, with 200.
           "RaftHttp needs DelegatingWebMvcConfiguration instead of WebMvcConfigurationSupport");
     }
-    // The server reuses its request after the answer, so later steps must not read from it.
-    // An id has the text that @RequestHeader gives, so retries match ids that a controller has
-    // made.
-    Map<String, String> headers = new HashMap<>();
-    for (String name : List.of(ID, "Request-Timeout-Ms")) {
-      String value = servlet.getHeader(name);
-      if (value != null) {
-        headers.put(name, new String(value.getBytes(UTF_8), ISO_8859_1));
-      }
-    }
     var request =
         new WebRequest(
             servlet.getMethod(),
             UriUtils.decode(servlet.getRequestURI(), UTF_8),
             Objects.requireNonNullElse(servlet.getQueryString(), ""),
             servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context),
-            headers::get);
-    var current = new Current(request, new AtomicInteger());
-    servlet.setAttribute(REQUEST, current);
+            headers(servlet)::get);
+    Principal caller = servlet.getUserPrincipal();
+    if (caller != null && StringUtils.hasLength(caller.getName())) {
+      request.withCaller(caller.getName());
+    }
+    servlet.setAttribute(REQUEST, request);
     WebAsyncUtils.getAsyncManager(servlet)
         .registerDeferredResultInterceptor(
             REQUEST,
@@ -100,7 +94,25 @@ final class Requests {
                 request.abandon();
               }
             });
-    return current;
+    return request;
+  }
+
+  /** The server reuses its request after the answer, so later steps must not read from it. */
+  private static Map<String, @Nullable String> headers(HttpServletRequest servlet) {
+    Map<String, @Nullable String> headers = new HashMap<>();
+    headers.put("Authorization", servlet.getHeader("Authorization"));
+    headers.put("Request-Timeout-Ms", servlet.getHeader("Request-Timeout-Ms"));
+    String first = servlet.getHeader(ID);
+    if (first != null) {
+      // A filter that adds the header may override only the method for its first value.
+      var all = Collections.list(servlet.getHeaders(ID));
+      String id = all.size() > 1 ? String.join("\n", all) : first;
+      // An id has the text that @RequestHeader gives, so retries match ids that a controller has
+      // made. Bytes that are not UTF-8 stay as they are, and are refused.
+      boolean isUtf8 = new String(id.getBytes(ISO_8859_1), UTF_8).indexOf(0xFFFD) < 0;
+      headers.put(ID, isUtf8 ? new String(id.getBytes(UTF_8), ISO_8859_1) : id);
+    }
+    return headers;
   }
 
   /** Returns the body as it was sent, or the fields of a form. It is never incomplete. */

@@ -8,14 +8,19 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
 import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.WebRequest;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Turns a 2xx status into 500 unless every write of the request is known to be committed. It looks
- * when the body begins, and when a request ends without one. It never waits for a write, because a
- * functional route sends its body on a thread of the client.
+ * Turns a status of success into 500 unless the request {@linkplain WebRequest#allows allows} it,
+ * and adds the default headers to the replies of the node. It looks at each call that can send the
+ * status, and when a request ends without one. It never waits for a write, because a functional
+ * route sends its body on a thread of the client.
  */
 final class SuccessGuard extends OncePerRequestFilter {
 
@@ -30,36 +35,115 @@ final class SuccessGuard extends OncePerRequestFilter {
   protected void doFilterInternal(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    chain.doFilter(
-        request,
-        new HttpServletResponseWrapper(response) {
-          @Override
-          public ServletOutputStream getOutputStream() throws IOException {
-            return checked(request, response).getOutputStream();
-          }
-
-          @Override
-          public PrintWriter getWriter() throws IOException {
-            return checked(request, response).getWriter();
-          }
-
-          @Override
-          public void flushBuffer() throws IOException {
-            checked(request, response).flushBuffer();
-          }
-        });
+    var guarded = new Guarded(request, response);
+    chain.doFilter(request, guarded);
     if (!request.isAsyncStarted()) {
-      checked(request, response);
+      guarded.beginBody();
     }
   }
 
-  private HttpServletResponse checked(HttpServletRequest request, HttpServletResponse response) {
-    if (request.getAttribute(Requests.REQUEST) instanceof Requests.Current current
-        && current.uncommitted().get() > 0
-        && response.getStatus() / 100 == 2) {
-      log.warn("{} fails, as it ignores a write's reply. Return RaftHttp's stage", current.web());
-      response.setStatus(500);
+  static void addHeaders(HttpServletResponse response) {
+    if (!response.containsHeader("Cache-Control")) {
+      response.setHeader("Cache-Control", "no-store");
     }
-    return response;
+    if (!response.containsHeader("X-Content-Type-Options")) {
+      response.setHeader("X-Content-Type-Options", "nosniff");
+    }
+  }
+
+  private final class Guarded extends HttpServletResponseWrapper {
+    private final HttpServletRequest request;
+    private volatile boolean hasBody;
+
+    Guarded(HttpServletRequest request, HttpServletResponse response) {
+      super(response);
+      this.request = request;
+    }
+
+    @Override
+    public ServletOutputStream getOutputStream() throws IOException {
+      beginBody();
+      return super.getOutputStream();
+    }
+
+    @Override
+    public PrintWriter getWriter() throws IOException {
+      beginBody();
+      return super.getWriter();
+    }
+
+    @Override
+    public void flushBuffer() throws IOException {
+      beginBody();
+      super.flushBuffer();
+    }
+
+    /** Before the body, a write may still be committed in time. */
+    @Override
+    public void setStatus(int status) {
+      super.setStatus(hasBody ? checked(status) : status);
+    }
+
+    @Override
+    public void sendError(int status) throws IOException {
+      super.sendError(checked(status));
+    }
+
+    @Override
+    public void sendError(int status, @Nullable String reason) throws IOException {
+      int allowed = checked(status);
+      super.sendError(allowed, allowed == status ? reason : null);
+    }
+
+    @Override
+    public void sendRedirect(String location) throws IOException {
+      if (checked(SC_FOUND) == SC_FOUND) {
+        super.sendRedirect(location);
+      } else {
+        super.sendError(500);
+      }
+    }
+
+    /** This method and the next two override those of Servlet 6.1, and are not called before it. */
+    @SuppressWarnings({"UnusedMethod", "EffectivelyPrivate"})
+    public void sendRedirect(String location, int status) throws IOException {
+      sendRedirect(location, status, true);
+    }
+
+    @SuppressWarnings({"UnusedMethod", "EffectivelyPrivate"})
+    public void sendRedirect(String location, boolean clearsBuffer) throws IOException {
+      sendRedirect(location, SC_FOUND, clearsBuffer);
+    }
+
+    @SuppressWarnings("EffectivelyPrivate")
+    public void sendRedirect(String location, int status, boolean clearsBuffer) throws IOException {
+      if (checked(status) != status) {
+        super.sendError(500);
+        return;
+      }
+      Class<?>[] types = {String.class, int.class, boolean.class};
+      var method = ClassUtils.getMethod(HttpServletResponse.class, "sendRedirect", types);
+      ReflectionUtils.invokeMethod(method, getResponse(), location, status, clearsBuffer);
+    }
+
+    void beginBody() {
+      hasBody = true;
+      int allowed = checked(getStatus());
+      if (allowed != getStatus()) {
+        super.setStatus(allowed);
+      }
+      if (request.getAttribute(Requests.REQUEST) != null
+          || request.getAttribute(Requests.REPLIED) != null) {
+        addHeaders(this);
+      }
+    }
+
+    private int checked(int status) {
+      if (request.getAttribute(Requests.REQUEST) instanceof WebRequest web && !web.allows(status)) {
+        log.warn("{} fails, as it ignores a write's reply. Return RaftHttp's stage", web);
+        return 500;
+      }
+      return status;
+    }
   }
 }

@@ -59,6 +59,65 @@ class ControllersTest {
     assertThat(answer("/sums/" + name, null)).isEqualTo("200 {\"sum\":2}");
   }
 
+  @ParameterizedTest
+  @CsvSource({"add", "repeatable"})
+  void id_belongsToTheSignedInCustomer(String route) {
+    String path = "/" + route;
+    String one = add("shared " + route, 1);
+    for (String token : List.of("first", "renewed")) {
+      assertThat(answer(path, one, ID, "1", "Customer", "ann", "Authorization", token))
+          .isEqualTo("200 {\"sum\":1}");
+      assertThat(answer(path, one, ID, "1", "Customer", "bob")).isEqualTo("200 {\"sum\":2}");
+    }
+    for (String customer : List.of("ann", "bob")) {
+      assertThat(answer(path, add("shared " + route, 2), ID, "1", "Customer", customer))
+          .startsWith("422 ");
+    }
+  }
+
+  @Test
+  void id_isNotShared_betweenTheCredentialsOfUnnamedCallers() {
+    String one = add("tokens", 1);
+    assertThat(answer("/add", one, ID, "1", "Authorization", "ann")).startsWith("200 ");
+    assertThat(answer("/add", one, ID, "1", "Authorization", "bob")).startsWith("422 ");
+  }
+
+  @Test
+  void header_isOneId_withAndWithoutQuotes() {
+    assertThat(answer("/add", add("quotes", 1), ID, "\"k\"")).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/add", add("quotes", 1), ID, "k")).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/add", add("quotes", 1), ID, "\"\"")).startsWith("400 ");
+    assertThat(answer("/add", add("quotes", 1), ID, "a", ID, "b")).startsWith("400 ");
+  }
+
+  @Test
+  void replies_areNeitherStoredNorSniffed_unlessTheRouteDecides() {
+    for (String path : List.of("/sums/a", "/bare/a", "/cached")) {
+      var headers = Tally.send(context, path, null).join().headers();
+      assertThat(headers.allValues("Cache-Control"))
+          .containsExactly(path.equals("/cached") ? "max-age=5" : "no-store");
+      assertThat(headers.allValues("X-Content-Type-Options")).containsExactly("nosniff");
+    }
+    assertThat(Tally.send(context, "/add", "{").join().headers().map())
+        .containsKey("x-content-type-options");
+    assertThat(Tally.send(context, "/other", add("a", 1), ID, "1").join().headers().map())
+        .doesNotContainKeys("cache-control", "x-content-type-options");
+  }
+
+  @Test
+  void deliberate202_isKept() {
+    assertThat(answer("/careless/accepted?by=0", "", ID, "1")).startsWith("202 ");
+    assertThat(answer("/accepted", add("accepted", 1), ID, "1")).isEqualTo("202 {\"sum\":1}");
+    assertThat(answer("/accepted", add("accepted", 0), ID, "2")).startsWith("503 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"reason, 201", "error, 200", "late, 201", "redirect, 302", "see-other, 303"})
+  void statusOfSuccess_needsACommittedWrite(String route, int status) {
+    assertThat(answer("/careless/" + route + "?by=0", "", ID, "failed")).startsWith("500 ");
+    assertThat(answer("/careless/" + route + "?by=1", "", ID, "done")).startsWith(status + " ");
+  }
+
   @Test
   void idContent_coversFormsAndUnreadBodies() {
     var first = Tally.send(context, "/form", "name=form&by=1", FORM).join();

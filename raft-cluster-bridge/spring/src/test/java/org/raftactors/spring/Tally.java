@@ -1,7 +1,9 @@
 package org.raftactors.spring;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -10,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.Principal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +52,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.web.servlet.view.RedirectView;
 
 /** The application of the tests, which compiles with both versions of Spring Boot. */
 @Configuration(proxyBeanMethods = false)
@@ -117,6 +121,22 @@ class Tally {
         .build();
   }
 
+  /** Signs in the customer whom a header names, as a filter of Spring Security does. */
+  @Bean
+  Filter signIn() {
+    return (request, response, chain) -> {
+      String name = ((HttpServletRequest) request).getHeader("Customer");
+      chain.doFilter(
+          new HttpServletRequestWrapper((HttpServletRequest) request) {
+            @Override
+            public @Nullable Principal getUserPrincipal() {
+              return name == null ? null : () -> name;
+            }
+          },
+          response);
+    };
+  }
+
   private static Add addOf(ServerRequest request) {
     return new Add(request.path(), Integer.parseInt(request.param("by").orElseThrow()));
   }
@@ -178,6 +198,43 @@ class Tally {
       write("flushed", by).toCompletableFuture().join();
       response.flushBuffer();
     }
+
+    @PostMapping("/reason")
+    @ResponseStatus(code = HttpStatus.CREATED, reason = "Stored")
+    void reason(@RequestParam("by") int by) {
+      write("reason", by).toCompletableFuture().join();
+    }
+
+    @PostMapping("/error")
+    void error(@RequestParam("by") int by, HttpServletResponse response) throws IOException {
+      write("error", by).toCompletableFuture().join();
+      response.sendError(200);
+    }
+
+    @PostMapping("/late")
+    void late(@RequestParam("by") int by, HttpServletResponse response) throws IOException {
+      write("late", by).toCompletableFuture().join();
+      var body = response.getWriter();
+      response.setStatus(201);
+      body.close();
+    }
+
+    @PostMapping("/redirect")
+    Object redirect(@RequestParam("by") int by) {
+      return write("redirect", by).thenApply(any -> new RedirectView("/thanks"));
+    }
+
+    @PostMapping("/see-other")
+    Object seeOther(@RequestParam("by") int by) {
+      var thanks = ResponseEntity.status(303).location(URI.create("/thanks")).build();
+      return write("see-other", by).thenApply(any -> thanks);
+    }
+
+    @PostMapping("/accepted")
+    @ResponseStatus(HttpStatus.ACCEPTED)
+    void accepted(@RequestParam("by") int by) {
+      var unused = write("accepted", by);
+    }
   }
 
   @RestController
@@ -185,6 +242,22 @@ class Tally {
     @PostMapping("/add")
     Object add(@RequestBody Add add) {
       return raft.write(add);
+    }
+
+    @PostMapping("/accepted")
+    @ResponseStatus(HttpStatus.ACCEPTED)
+    Object accepted(@RequestBody Add add) {
+      return raft.write(add);
+    }
+
+    @PostMapping("/repeatable")
+    Object repeatable(@RequestBody Add add) {
+      return raft.writeRepeatable(add, RaftHttp::ok);
+    }
+
+    @GetMapping("/cached")
+    Object cached() {
+      return raft.read("a", sum -> RaftHttp.ok(sum).withHeader("cache-control", "max-age=5"));
     }
 
     @PostMapping("/orders")
@@ -327,7 +400,11 @@ class Tally {
           .header("Content-Type", "application/json");
     }
     for (int i = 0; i < headers.length; i += 2) {
-      request.setHeader(headers[i], headers[i + 1]);
+      if (headers[i].equals("Content-Type")) {
+        request.setHeader(headers[i], headers[i + 1]);
+      } else {
+        request.header(headers[i], headers[i + 1]);
+      }
     }
     request.timeout(Duration.ofMinutes(3));
     return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());

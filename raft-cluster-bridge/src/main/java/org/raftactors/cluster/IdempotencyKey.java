@@ -1,0 +1,59 @@
+package org.raftactors.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The header by which a caller names a write: a quoted string, as in the IETF's draft, or the same
+ * text without quotes.
+ *
+ * @param text the id, without quotes and escapes
+ * @param isQuoted true if it was sent in quotes
+ */
+record IdempotencyKey(String text, boolean isQuoted) {
+
+  static final String HEADER = "Idempotency-Key";
+
+  private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
+  private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\[\"\\\\])*+)\"");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+
+  /** Reads the header, or throws an {@code IllegalArgumentException} with a text for the caller. */
+  static IdempotencyKey of(WebRequest request) {
+    String sent = new String(request.header(HEADER).orElse("").getBytes(ISO_8859_1), UTF_8);
+    String text = sent;
+    if (sent.indexOf('\n') >= 0) {
+      throw new IllegalArgumentException("A request may have the header " + HEADER + " only once.");
+    } else if (sent.indexOf(NOT_UTF_8) >= 0) { // Different ids would become equal.
+      throw refusal("must be ASCII or UTF-8", sent);
+    } else if (sent.startsWith("\"")) {
+      Matcher quoted = QUOTED.matcher(sent);
+      if (!quoted.matches()) {
+        throw refusal("must end with its closing quote, and escape only \" and \\", sent);
+      }
+      text = ESCAPE.matcher(quoted.group(1)).replaceAll("$1");
+    }
+    if (text.isBlank()) {
+      throw new IllegalArgumentException(
+          "'" + request + "' needs a unique id in the header " + HEADER + ".");
+    }
+    return new IdempotencyKey(text, sent.startsWith("\""));
+  }
+
+  private static IllegalArgumentException refusal(String rule, String sent) {
+    return new IllegalArgumentException(
+        "The header " + HEADER + " " + rule + ", but is '" + sent + "'.");
+  }
+
+  String quoted() {
+    return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+
+  /** Returns a text that no header and no other caller can produce. Part of the stored format. */
+  String of(String caller) {
+    return text + "\n" + caller;
+  }
+}
