@@ -68,7 +68,7 @@ final class IndexRows {
     return new Answer.Clock(clock, changed);
   }
 
-  static Answer page(Query.ReadPage query, DiskState state, JournalMachine.Observer unused) {
+  static Answer page(Query.ReadPage query, DiskState state) {
     int limit = Math.min(query.limit(), MOST_IN_A_PAGE.get());
     long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES.get());
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();

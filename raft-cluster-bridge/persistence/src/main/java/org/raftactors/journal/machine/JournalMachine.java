@@ -11,15 +11,6 @@ import org.raftactors.state.Rows;
 /** Keeps the events, snapshots and durable states of all entities, with a key for each slice. */
 public final class JournalMachine implements DiskMachine<Command, Query, Answer>, Timeless {
 
-  /** Learns of queries that have probably missed deleted events. Any thread may call it. */
-  public interface Observer {
-    /**
-     * A query reads the first event after the deleted events, although a snapshot covers it
-     * already. Deleted events leave no stamps, so nobody can tell whether the query has read them.
-     */
-    void overtaken(Query.ReadPage query, String id, long deletedTo);
-  }
-
   /** The codecs, which also name the key of each request. */
   public static final Codecs<Command, Query, Answer> CODECS =
       new Codecs<>(Command.CODEC, Query.CODEC, Answer.CODEC)
@@ -63,11 +54,6 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
 
   @Override
   public Answer query(Query query, DiskState state) {
-    return query(query, state, (page, id, deletedTo) -> {});
-  }
-
-  /** Answers a query, and tells an observer if the retention of an entity has overtaken it. */
-  public Answer query(Query query, DiskState state, Observer observer) {
     if (query instanceof Query.OfSlices ofSlices) {
       if (!ofSlices.slices().stream().allMatch(slice -> state.owns(Slices.key(slice)))) {
         return Answer.Plain.MOVED;
@@ -78,7 +64,7 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
       }
       return query instanceof Query.Poll poll
           ? IndexRows.poll(poll, state)
-          : IndexRows.page((Query.ReadPage) query, state, observer);
+          : IndexRows.page((Query.ReadPage) query, state);
     }
     Rows rows = state.of(Slices.key(query.slice()));
     if (query instanceof Query.Replay replay) {
