@@ -85,7 +85,7 @@ public final class ValueCheck {
     }
     byte[] bytes = encode(codec, command, maxBytes);
     if (covers(codec)) {
-      verify(codec, command, bytes, Rigor.STORED);
+      verify(codec, command, bytes);
     } else {
       ReadBack.check(codec, command, bytes);
     }
@@ -99,7 +99,7 @@ public final class ValueCheck {
 
   /** Throws a {@link CodecException} if the bytes of a value must not be stored. */
   public <T> void verify(Codec<T> codec, T value, byte[] bytes) {
-    verifyResult(codec, value, bytes);
+    verify(codec, value, bytes, Rigor.STORED);
   }
 
   /** The same for a result, whose collections must keep their order, but need not go on sorting. */

@@ -400,7 +400,7 @@ public final class Evaluation<C, R> {
     if (bytes == null) {
       return applier.encode(result, 0, entry); // This fails again, and logs why.
     }
-    applier.values.verify(codec, result, bytes);
+    applier.values.verifyResult(codec, result, bytes);
     return bytes;
   }
 
