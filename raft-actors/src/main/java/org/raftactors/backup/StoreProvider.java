@@ -2,7 +2,6 @@ package org.raftactors.backup;
 
 import java.util.ServiceLoader;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.monitoring.LogText;
 
 /**
  * Makes the stores of one kind of URL. An optional artifact offers its provider to {@link
@@ -36,11 +35,6 @@ public interface StoreProvider {
               + "' is no name of an object, which consists of letters, digits, '.', '-' and '_'");
     }
     return name;
-  }
-
-  /** Returns a refused URL for a message. Other programs take credentials in such URLs. */
-  static String withoutSecrets(String url) {
-    return LogText.withoutSecrets(url);
   }
 
   /** Makes the store of a URL with the provider of its scheme. */

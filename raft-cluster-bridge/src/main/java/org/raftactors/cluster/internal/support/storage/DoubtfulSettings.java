@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.backup.DoubtfulPlaces;
-import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.settings.SettingNames;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -127,8 +127,7 @@ public final class DoubtfulSettings {
   private void check(String path, Predicate<String> isDoubtful, String doubt) {
     try {
       if (isDoubtful.test(path)) {
-        doubts.add(
-            path + " = " + StoreProvider.withoutSecrets(config.getString(path)) + " " + doubt);
+        doubts.add(path + " = " + LogText.withoutSecrets(config.getString(path)) + " " + doubt);
       }
     } catch (ConfigException | IllegalArgumentException | ArithmeticException unsetOrInvalid) {
       // The reader of the setting refuses an invalid value, and names the rule.
