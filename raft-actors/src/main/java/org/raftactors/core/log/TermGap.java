@@ -10,13 +10,13 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class TermGap {
 
-  private static final int LEAST = 100_000;
+  private static final long LEAST = 100_000;
 
   private TermGap() {}
 
   /** Returns the number of terms that a new cluster skips, which is the same on all its nodes. */
   public static long of(String clusterId) {
-    return LEAST + Math.floorMod(clusterId.hashCode(), 9 * LEAST);
+    return LEAST + Math.floorMod((long) clusterId.hashCode(), 9 * LEAST);
   }
 
   /** Tells whether a gap lies between two terms. The old cluster may have used half of it. */
