@@ -119,7 +119,7 @@ public final class RaftRemote implements Extension {
     this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
     DoubtfulSettings.warn(config, ProcessEnvironment.of(system));
     this.cluster = new RemoteCluster(system, settings);
-    this.host = new RemoteHost(cluster, settings.client().deadline(), "");
+    this.host = new RemoteHost(cluster, settings.client().deadline(), List.of());
     if (system.classicSystem().settings().HasCluster()) {
       LastWrites.announce(system, Set::of);
     }
@@ -136,10 +136,8 @@ public final class RaftRemote implements Extension {
   }
 
   private ClientHost hostOf(Codecs<?, ?, ?> main) {
-    return new RemoteHost(
-        cluster,
-        host.deadline(),
-        NodeApplications.commandType(main).map(Class::getName).orElse(""));
+    String type = NodeApplications.commandType(main).map(Class::getName).orElse("");
+    return new RemoteHost(cluster, host.deadline(), List.of(NodeApplications.formatOf(main), type));
   }
 
   private <C, Q, R> RaftClient<C, Q, R> clientAt(ClientHost own, Codecs<C, Q, R> codecs) {
@@ -185,15 +183,11 @@ public final class RaftRemote implements Extension {
    * Makes a client for the application that owns the cluster's key ranges. Make one and keep it,
    * because order is kept within a client. It uses the settings of {@code raft-actors.node.client}.
    *
-   * <p>The nodes can tell that the codecs are those of a named application if both applications use
-   * a {@code CborCodec} for their commands, with classes of your own of which neither extends the
-   * other. Requests then throw an {@link IllegalArgumentException}, streams fail with it, and a
-   * projection handles nothing. Requests that were made before a node answered are rejected at
-   * their deadlines, with the cause {@code wrong-application}.
-   *
-   * <p>With other codecs, the command goes to the main state machine. It is rejected with {@code
-   * command-unreadable} if the main codec cannot decode it, but is applied there if both
-   * applications use the same format.
+   * <p>The client is refused if a named application has the same class of commands or, where the
+   * codecs do not know that class, the same class of codec. Requests then throw an {@link
+   * IllegalArgumentException}, streams fail with it, and a projection handles nothing. Requests
+   * that were made before a node answered are rejected at their deadlines, with the cause {@code
+   * wrong-application}. Use {@link #client(NamedApplication)} or {@link #mainClient} then.
    *
    * @param codecs those of the application that the nodes were started with
    * @param <C> commands
@@ -204,6 +198,19 @@ public final class RaftRemote implements Extension {
    */
   public <C, Q, R> RaftClient<C, Q, R> client(Codecs<C, Q, R> codecs) {
     return clientAt(hostOf(codecs), codecs);
+  }
+
+  /**
+   * Makes a client as {@link #client(Codecs)} does, even if a named application has such codecs.
+   *
+   * @param codecs those of the main application
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a client of the main application
+   */
+  public <C, Q, R> RaftClient<C, Q, R> mainClient(Codecs<C, Q, R> codecs) {
+    return clientAt(host, codecs);
   }
 
   /**
@@ -228,6 +235,17 @@ public final class RaftRemote implements Extension {
    */
   public <C> RaftStreams<C> streams(Codecs<C, ?, ?> codecs) {
     return ApplicationRoutes.streams(hostOf(codecs), codecs.command(), Optional.empty());
+  }
+
+  /**
+   * Returns streams as {@link #streams(Codecs)} does, even if a named application has such codecs.
+   *
+   * @param codecs those of the main application
+   * @param <C> commands
+   * @return the streams of the main application
+   */
+  public <C> RaftStreams<C> mainStreams(Codecs<C, ?, ?> codecs) {
+    return ApplicationRoutes.streams(host, codecs.command(), Optional.empty());
   }
 
   /**

@@ -41,7 +41,7 @@ class BalancesTest {
   @Test
   void balance_survivesTheLossOfItsLeader() {
     try (TestCluster cluster = TestCluster.builderPerSystem(BalancesTest::application).start()) {
-      var client = cluster.remote().client(CODECS);
+      var client = cluster.remote().mainClient(CODECS);
       var id = RequestId.of("order-17", "deposit 12");
       cluster.await(client.proposeOnce(new Deposit("alice", 12), id)).resultOrThrow();
       NodeId leader = cluster.leaderOf("alice");
@@ -76,7 +76,7 @@ class BalancesTest {
         TestCluster.builderPerSystem(
             system -> RaftApplication.of(CODECS, StateStore.get(system).recording(build.get())));
     try (TestCluster cluster = builder.start()) {
-      var client = cluster.remote().client(CODECS);
+      var client = cluster.remote().mainClient(CODECS);
       var deposit = new Deposit("alice", 100);
       cluster.await(client.proposeOnce(deposit, RequestId.of("1", "deposit 100"))).resultOrThrow();
 

@@ -88,7 +88,7 @@ class ChangedClassesTest {
             .nodes(1)
             .settings("raft-actors.node { partitions = 1, client.deadline = 60s }")
             .start();
-    client = cluster.remote().client(CODECS);
+    client = cluster.remote().mainClient(CODECS);
   }
 
   @AfterAll

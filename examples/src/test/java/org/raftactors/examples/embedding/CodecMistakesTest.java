@@ -162,7 +162,7 @@ class CodecMistakesTest {
   private static void assertFails(String verb, String... words) {
     assertThat(
             cluster
-                .await(cluster.remote().client(CODECS).propose(new Order("alice", verb)))
+                .await(cluster.remote().mainClient(CODECS).propose(new Order("alice", verb)))
                 .toString())
         .contains("command-failed", "Order")
         .contains(words)
@@ -205,7 +205,7 @@ class CodecMistakesTest {
   @Test
   void changedCommand_isRefusedByEveryClient() {
     Order changed = new Order("k", "none", "", 5L);
-    for (var each : List.of(client, cluster.remote().client(CODECS))) {
+    for (var each : List.of(client, cluster.remote().mainClient(CODECS))) {
       assertThatThrownBy(() -> each.propose(changed)).hasMessageContaining("\"extra\"");
       assertThatThrownBy(() -> each.proposeOnce(changed, RequestId.forCommand("1")))
           .hasMessageContaining("\"extra\"");
@@ -251,7 +251,7 @@ class CodecMistakesTest {
     var codecs = new Codecs<>(CborCodec.evolving(type), PlainCodecs.TEXT, PlainCodecs.TEXT);
     CompletionStage<ProposalResult<String>> answer =
         AskPattern.ask(
-            cluster.remote().client(codecs).ref(),
+            cluster.remote().mainClient(codecs).ref(),
             to -> RaftRequest.write("k", command, to),
             PATIENCE,
             cluster.remoteSystem().scheduler());

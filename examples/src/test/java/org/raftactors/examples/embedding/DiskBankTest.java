@@ -101,10 +101,10 @@ class DiskBankTest {
             .start()) {
       cluster = started;
       PekkoMembers.awaitAll(cluster);
-      client = cluster.remote().client(CODECS);
+      client = cluster.remote().mainClient(CODECS);
       session = client.renewingSession();
-      follow(cluster.remote().streams(CODECS).eventsFromStart(P1));
-      follow(cluster.remote().streams(CODECS).eventsFromStart(P2));
+      follow(cluster.remote().mainStreams(CODECS).eventsFromStart(P1));
+      follow(cluster.remote().mainStreams(CODECS).eventsFromStart(P2));
       cluster.await(partitions().balance(false));
       for (String account : ACCOUNTS) {
         book(audit.booking(account, account, RECEIPT_BYTES));
@@ -172,7 +172,7 @@ class DiskBankTest {
     PartitionId child = partitions().list().get(1).id();
     // A merge waits only for streams that are running, and the client must first know the child.
     eventually().until(() -> cluster.await(cluster.remote().partitions(PATIENCE)).size() == 3);
-    follow(cluster.remote().streams(CODECS).eventsAfter(cluster.await(childStart)));
+    follow(cluster.remote().mainStreams(CODECS).eventsAfter(cluster.await(childStart)));
     ACCOUNTS.forEach(account -> book(audit.booking(account)));
     eventually().untilAsserted(this::assertStreamed);
     underLoad("a merge", () -> change(partitions -> partitions.merge(P1, child)));

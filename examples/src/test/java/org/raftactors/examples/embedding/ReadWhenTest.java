@@ -80,7 +80,7 @@ class ReadWhenTest {
       PartitionId partition = new PartitionId(1);
       NodeId leader = cluster.leaderOf(partition);
       NodeId other = cluster.otherThan(leader);
-      var client = cluster.remote().client(Wallet.CODECS);
+      var client = cluster.remote().mainClient(Wallet.CODECS);
       done(deposit(client, "the client learns the leader"));
       AtomicInteger reads = new AtomicInteger();
       var waits =

@@ -91,7 +91,7 @@ class ValueLimitsTest {
         outcome(client.renewingSession().propose(key, command, PATIENCE)),
         outcome(client.prepare(key, command, PATIENCE)),
         outcome(client.setTimer(key, "timer", Instant.EPOCH, command)),
-        outcome(cluster.remote().client(Sizes.CODECS).propose(command)));
+        outcome(cluster.remote().mainClient(Sizes.CODECS).propose(command)));
   }
 
   private static void assertFails(Make command, String... words) {

@@ -450,7 +450,7 @@ class KeyMessagesTest {
   void messages_keepTheirOrder_throughSplitsMergesAndKills() {
     start(3);
     PekkoMembers.awaitAll(cluster);
-    client = cluster.remote().client(Notes.CODECS);
+    client = cluster.remote().mainClient(Notes.CODECS);
     List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
     var session = client.renewingSession();
     var partitions = operator().partitions();

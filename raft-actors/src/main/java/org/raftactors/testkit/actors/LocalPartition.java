@@ -267,7 +267,8 @@ public final class LocalPartition<C, Q, R> {
     Recorder.Draft draft = recorder.draft(limits);
     draft.beginEntry();
     boolean hasCaller = context.sender().isEmpty();
-    R result = (R) draft.run(ObservedRecorder.repeatable(context), command, hasCaller, changes);
+    var shown = ObservedRecorder.sharingItsIndex(ObservedRecorder.repeatable(context));
+    R result = (R) draft.run(shown, command, hasCaller, changes);
     if (result != null || hasCaller) {
       encode(codecs.result(), result, limits, Changes.MAX_BYTES);
     }

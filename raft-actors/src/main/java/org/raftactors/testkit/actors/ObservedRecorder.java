@@ -20,6 +20,8 @@ import org.raftactors.internal.commands.recording.Recorder;
  */
 final class ObservedRecorder<C, Q, R> {
 
+  private static final int SHARING = 16;
+
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Evaluated(byte[] command, byte[] result) {}
 
@@ -52,6 +54,17 @@ final class ObservedRecorder<C, Q, R> {
     long ofEntry = (context.timestamp().toEpochMilli() << 20) + context.index();
     var random = new SplittableRandom(ofEntry ^ ((long) context.placeInEntry() << 48));
     return replacing(BatchContext.class, context, "random", none -> random);
+  }
+
+  /**
+   * Shows the single commands of successive entries as those of one entry. In a cluster, batches and
+   * messages share an index only by chance, so a row that is named by it would pass most tests.
+   */
+  static BatchContext sharingItsIndex(BatchContext context) {
+    long before = context.index() - 1;
+    var shown = replacing(BatchContext.class, context, "index", none -> before / SHARING + 1);
+    shown = replacing(BatchContext.class, shown, "placeInEntry", none -> (int) (before % SHARING));
+    return replacing(BatchContext.class, shown, "commandsInEntry", none -> SHARING);
   }
 
   @SuppressWarnings("unchecked") // The draft runs the state machine of these types.

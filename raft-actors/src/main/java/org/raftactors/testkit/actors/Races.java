@@ -108,8 +108,10 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
       Plan<C, Q, R, M> plan, Load<C, Q> load, double arrival, RandomGenerator random) {
     List<Consumer<Races<C, Q, R, M>>> steps = new ArrayList<>();
     for (var operation : load.operations().stream().limit(plan.first().operations()).toList()) {
-      boolean leaps = random.nextInt(5) == 0 && plan.has(Fault.CLOCKS);
-      long millis = leaps ? 1000 * LEAP_SECONDS[random.nextInt(LEAP_SECONDS.length)] : 100;
+      int pace = random.nextInt(5);
+      boolean leaps = pace == 0 && plan.has(Fault.CLOCKS);
+      long usual = pace == 1 ? 0 : 100; // Callers' commands can have the same timestamp.
+      long millis = leaps ? 1000 * LEAP_SECONDS[random.nextInt(LEAP_SECONDS.length)] : usual;
       steps.add(play -> play.advance(millis));
       steps.add(play -> play.perform(operation));
       for (long order : random.longs(2).toArray()) {

@@ -50,6 +50,9 @@ import org.raftactors.testkit.actors.OfflineStorage;
  * <p>A machine that {@linkplain Rows#call(Object) calls other systems} needs handlers, which you
  * give to {@link #with}.
  *
+ * <p>Successive commands see the same {@code context.index()}, as those of a batch or a delivery do
+ * in a cluster, and the same {@code context.timestamp()} until {@link #advance} is called.
+ *
  * <p>Each request runs as if its key were alone in its partition. Touching a second key is an
  * {@link AssertionError}, unless the request got that key from {@link DiskState#keys} or {@link
  * DiskState#keysAfter}. So is a chain of more than 100,000 messages at one instant.

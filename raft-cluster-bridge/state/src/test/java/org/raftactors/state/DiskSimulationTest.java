@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.ApplyContext;
 import org.raftactors.StateMachine;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
@@ -101,6 +104,33 @@ class DiskSimulationTest {
                         "  a send b note x -> ",
                         "    from a: b note x -> x"))
         .hasMessageContainingAll("violates atRest", ".seed(1)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rowsThatAreNamedByIndexOrTime_overwriteEachOther(boolean byIndex) {
+    var simulation =
+        DiskSimulation.recording(Scripted.CODECS, new Entries(byIndex), load("a book"))
+            .faults()
+            .seeds(1, 1)
+            .atRest((state, applied) -> assertThat(state.query("a")).isEqualTo("" + applied.size()));
+
+    assertThatThrownBy(simulation::run)
+        .hasMessageContainingAll("violates atRest", "fails after these commands");
+  }
+
+  private record Entries(boolean byIndex) implements DiskMachine<String, String, String> {
+    @Override
+    public String apply(ApplyContext context, String command, DiskState state) {
+      String name = byIndex ? "" + context.index() : context.timestamp().toString();
+      state.of("a").put(name, String.class, command);
+      return "";
+    }
+
+    @Override
+    public String query(String key, DiskState state) {
+      return "" + state.of(key).scan(RowRange.all(), Integer.MAX_VALUE).size();
+    }
   }
 
   @Test

@@ -173,6 +173,14 @@ class MachineTestKitTest {
   }
 
   @Test
+  void successiveCommands_shareTheirIndex() {
+    kit.run("a place");
+    kit.run("a place");
+
+    assertThat(kit.query("a")).isEqualTo("1/0;1/1;");
+  }
+
+  @Test
   void randomNumbers_differButRepeatWithTheSameStart() {
     String drawn = kit.run("a draw");
 

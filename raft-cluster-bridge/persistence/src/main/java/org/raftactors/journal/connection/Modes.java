@@ -95,7 +95,7 @@ public final class Modes {
       RaftRemote remote, JournalSettings settings, JournalSetup setup) {
     if (!settings.isNamed()) {
       return new ClientOfCluster(
-          remote.client(JournalMachine.CODECS), remote::knownPartitions, false, setup);
+          remote.mainClient(JournalMachine.CODECS), remote::knownPartitions, false, setup);
     }
     RaftApplication<Command, Query, Answer> withoutReplicas =
         RaftApplication.of(

@@ -83,7 +83,9 @@ class WrongApplicationTest {
 
   private Map<String, String> namedTypes(Codec<?> main, Codec<?> named) {
     var other = NamedApplication.of("other", 1, application(named));
-    return new NodeApplications(application(main), List.of(other)).namedTypes();
+    var types = new NodeApplications(application(main), List.of(other)).namedTypes();
+    types.remove(NodeApplications.formatOf(other.application().codecs()));
+    return types;
   }
 
   @Test
@@ -96,6 +98,22 @@ class WrongApplicationTest {
     assertThat(namedTypes(deposits, CborCodec.of(Payment.class))).isEmpty();
     assertThat(namedTypes(PlainCodecs.BYTES, deposits)).isEmpty();
     assertThat(namedTypes(deposits, CborCodec.of(Map.class))).isEmpty();
+  }
+
+  @Test
+  void codecsOfTwoApplications_areRefused_untilTheClientNamesOne(@TempDir Path directory) {
+    var main = application(PlainCodecs.TEXT);
+    var notes = NamedApplication.of("notes", 1, application(PlainCodecs.TEXT));
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      cluster.up("n1", main, List.of(notes), "raft-actors.node.partitions = 1");
+      RaftRemote remote = RaftRemote.get(cluster.remote(""));
+      done(remote.mainClient(main.codecs()).propose("a", "meant", LONG)).resultOrThrow();
+
+      assertThatThrownBy(() -> done(remote.client(notes.application().codecs()).propose("a", "lost")))
+          .hasMessageContainingAll("named application 'notes'", "mainClient");
+
+      assertThat(applied).containsExactly("meant");
+    }
   }
 
   @Test

@@ -73,7 +73,7 @@ class RemoteClientTest {
               "raft-actors.node.client.read-attempt-timeout = 20s",
               "raft-actors.remote.nodes = [\"" + nodes.roster.get(0) + "\"]");
       remote = RaftRemote.get(system);
-      client = remote.client(Tally.APPLICATION.codecs());
+      client = remote.mainClient(Tally.APPLICATION.codecs());
       requestsWaitForTheCluster();
       if (via == Via.MEMBER) {
         Cluster.get(system).join(nodes.get("n1").system().address());
@@ -169,7 +169,7 @@ class RemoteClientTest {
     assertThat(
             tokenOf(client.forPartition(jobs).renewingSession().propose("any", "job")).partition())
         .isEqualTo(jobs);
-    var streams = remote.streams(Tally.APPLICATION.codecs());
+    var streams = remote.mainStreams(Tally.APPLICATION.codecs());
     assertThat(done(streams.fromStart(jobs).runWith(Sink.head(), system)).commands())
         .containsExactly("job");
     assertThatThrownBy(

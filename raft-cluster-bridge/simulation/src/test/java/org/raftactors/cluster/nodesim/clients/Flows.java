@@ -116,7 +116,7 @@ public final class Flows {
     if (at instanceof NodeProcess node) {
       return node.node().client(RaftApplication.of(codecs, node.application().factory()));
     }
-    return ((RemoteProcess) at).remote().client(codecs);
+    return ((RemoteProcess) at).remote().mainClient(codecs);
   }
 
   /**

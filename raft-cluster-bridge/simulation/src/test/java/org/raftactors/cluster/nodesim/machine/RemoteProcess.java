@@ -85,7 +85,7 @@ public final class RemoteProcess implements Caller {
       SimulatedMembership.of(endpoint).follow(system.settings().config());
     }
     var unused = system.getWhenTerminated().thenRunAsync(process::kill, process);
-    client = remote().client(Ledger.CODECS);
+    client = remote().mainClient(Ledger.CODECS);
   }
 
   /** Returns the name of the machine, which is its address. */
@@ -141,7 +141,7 @@ public final class RemoteProcess implements Caller {
 
   @Override
   public RaftStreams<String> streams(String key) {
-    return SecondLedger.has(key) ? remote().streams(SECOND) : remote().streams(Ledger.CODECS);
+    return SecondLedger.has(key) ? remote().streams(SECOND) : remote().mainStreams(Ledger.CODECS);
   }
 
   @Override

@@ -99,8 +99,8 @@ public final class Shippers implements HeavyRun.Workload {
                     new Shipper(
                         at,
                         at.host(),
-                        at.remote().client(Freight.CODECS),
-                        at.remote().streams(Freight.CODECS))));
+                        at.remote().mainClient(Freight.CODECS),
+                        at.remote().mainStreams(Freight.CODECS))));
     world.runFor(Duration.ofSeconds(1));
   }
 

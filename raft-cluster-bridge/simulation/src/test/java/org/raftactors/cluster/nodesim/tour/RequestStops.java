@@ -273,7 +273,7 @@ record RequestStops(Visit visit, Writes writes) {
             () ->
                 at instanceof NodeProcess node
                     ? node.node().client(RaftApplication.of(codecs, node.application().factory()))
-                    : ((RemoteProcess) at).remote().client(codecs));
+                    : ((RemoteProcess) at).remote().mainClient(codecs));
     List<Function<String, CompletionStage<ProposalResult<String>>>> ways =
         List.of(
             client::propose,

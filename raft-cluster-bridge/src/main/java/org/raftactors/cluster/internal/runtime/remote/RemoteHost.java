@@ -32,20 +32,20 @@ public final class RemoteHost implements ClientHost, Routes {
   private final RemoteCluster cluster;
   private final RemoteRoutes routes;
   private final Duration deadline;
-  private final String commandType;
+  private final List<String> commands;
   private final AtomicBoolean logged = new AtomicBoolean();
 
   /**
    * Makes the host of one client, or of streams.
    *
-   * @param commandType the class name of the commands for the main application; empty if it is
-   *     unknown, or need not be checked
+   * @param commands the names under which nodes would list these commands if they were those of a
+   *     named application; empty if the caller has named its application
    */
-  public RemoteHost(RemoteCluster cluster, Duration deadline, String commandType) {
+  public RemoteHost(RemoteCluster cluster, Duration deadline, List<String> commands) {
     this.cluster = cluster;
     this.routes = cluster.routes();
     this.deadline = deadline;
-    this.commandType = commandType;
+    this.commands = commands;
   }
 
   @Override
@@ -62,13 +62,18 @@ public final class RemoteHost implements ClientHost, Routes {
   }
 
   private @Nullable String mistake() {
-    String name = routes.applicationOf(commandType);
+    String name = null;
+    for (int i = 0; name == null && i < commands.size(); i++) {
+      name = routes.applicationOf(commands.get(i));
+    }
     if (name == null) {
       return null;
     }
     String text =
-        "this client or stream addresses the main application, but %s is the command type of the named application '%s', so pass the NamedApplication to RaftRemote.client or RaftRemote.streams"
-            .formatted(commandType, name);
+        ("this client or stream would address the main application, but its codecs fit the named"
+ + " application '%s'. Pass the NamedApplication to RaftRemote.client or RaftRemote.streams,"
+ + " or use RaftRemote.mainClient or RaftRemote.mainStreams for the main application")
+            .formatted(name);
     if (!logged.getAndSet(true)) {
       LOG.error("{}", text);
     }

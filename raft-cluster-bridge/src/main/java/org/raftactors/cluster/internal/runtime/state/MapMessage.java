@@ -45,7 +45,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param detours the nodes that cannot be reached by the map alone
    * @param applications the named applications that the node runs
    * @param namedTypes named applications by the class names of their commands, for the classes that
-   *     the main application is known not to use
+   *     the main application is known not to use, and by {@link NodeApplications#formatOf}, which
+   *     releases up to 0.8.0 neither send nor look up
    * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
    * @param maxEntryBytes the largest command that the node accepts
    * @param courier the sender

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.raftactors.Codecs;
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.NamedApplication;
@@ -57,7 +58,8 @@ public final class NodeApplications {
 
   /**
    * Returns the names of the named applications by the class names of their commands. It leaves out
-   * every class that a client of the main application could use as well.
+   * every class that a client of the main application could use as well. Each name is also listed
+   * under its {@link #formatOf}, by which a client without a replica recognizes any named application.
    */
   public Map<String, String> namedTypes() {
     Map<String, String> names = new TreeMap<>();
@@ -67,7 +69,14 @@ public final class NodeApplications {
             commandType(each.application().codecs())
                 .filter(type -> !ofMain.isAssignableFrom(type) && !type.isAssignableFrom(ofMain))
                 .ifPresent(type -> names.putIfAbsent(type.getName(), name)));
+    named.forEach((name, each) -> names.putIfAbsent(formatOf(each.application().codecs()), name));
     return names;
+  }
+
+  /** Returns a text that is equal for equal codecs in all processes, and is no name of a class. */
+  public static String formatOf(Codecs<?, ?, ?> codecs) {
+    Class<?> ofCodec = KeyedCodec.withoutKeys(codecs.command()).getClass();
+    return "commands of " + codecs.commandType().orElse(ofCodec).getName();
   }
 
   /**
