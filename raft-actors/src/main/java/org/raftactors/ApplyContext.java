@@ -156,8 +156,8 @@ public interface ApplyContext {
    * another digest. It stays stopped, also after a restart, until the cluster replaces it.
    *
    * <p>From format level 5 on, a replica also stores the digest with its log, and compares a replay
-   * after a start with it. A difference raises the same alarm, or stops the replica if {@code
-   * raft-actors.determinism.mode} is {@code strict}. So the hash of a command must never change.
+   * after a start with it. A difference stops the replica. So the hash of a command must never
+   * change.
    *
    * @param hash a 64-bit hash of the command's changes
    */

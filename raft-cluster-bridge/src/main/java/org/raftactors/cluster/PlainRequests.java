@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +28,13 @@ import org.raftactors.cluster.internal.client.waiting.WaitingReads;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.Packet;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends reads, and the proposals that need no session or id, and decodes their results. Arguments
  * are checked and encoded on the calling thread. Used by many threads.
  */
 final class PlainRequests<C, Q, R> {
-  private static final Logger LOG = LoggerFactory.getLogger(PlainRequests.class);
-
-  private final AtomicBoolean warnsOfRetries;
   private final ClientHost host;
   private final ClientEngine engine;
   private final Tracing tracing;
@@ -56,14 +49,7 @@ final class PlainRequests<C, Q, R> {
   private final @Nullable MappedPartition named;
 
   PlainRequests(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, ValueCheck check) {
-    this(
-        host,
-        engine,
-        codecs,
-        check,
-        check,
-        null,
-        new AtomicBoolean(Determinism.of(engine.system()) == Determinism.STRICT));
+    this(host, engine, codecs, check, check, null);
   }
 
   private PlainRequests(
@@ -72,8 +58,7 @@ final class PlainRequests<C, Q, R> {
       Codecs<C, Q, R> codecs,
       ValueCheck check,
       ValueCheck checkOfQueries,
-      @Nullable MappedPartition named,
-      AtomicBoolean warnsOfRetries) {
+      @Nullable MappedPartition named) {
     this.host = host;
     this.engine = engine;
     this.tracing = Tracing.get(engine.system());
@@ -84,7 +69,6 @@ final class PlainRequests<C, Q, R> {
     this.outcomes = results::decoded;
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
     this.named = named;
-    this.warnsOfRetries = warnsOfRetries;
   }
 
   /** Returns the logs of the partitions that these requests can reach. */
@@ -103,13 +87,13 @@ final class PlainRequests<C, Q, R> {
       throw new IllegalArgumentException(
           "partition " + partition + " has no name: commands reach it by their keys only");
     }
-    return new PlainRequests<>(host, engine, codecs, check, checkOfQueries, found, warnsOfRetries);
+    return new PlainRequests<>(host, engine, codecs, check, checkOfQueries, found);
   }
 
   PlainRequests<C, Q, R> internal() {
     // These requests pass on what was accepted earlier, perhaps with higher limits.
     return new PlainRequests<>(
-        host, engine.internal(), codecs, ValueCheck.REFUSE, checkOfQueries, named, warnsOfRetries);
+        host, engine.internal(), codecs, ValueCheck.REFUSE, checkOfQueries, named);
   }
 
   RequestKeys<C, Q> keys() {
@@ -118,9 +102,6 @@ final class PlainRequests<C, Q, R> {
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
     RequestKeys.checkCommand(codecs, command, key, List.of());
-    if (warnsOfRetries.get() && warnsOfRetries.getAndSet(false)) {
-      warnOfRetries(command);
-    }
     KeySpace space = host.keys();
     long position = named != null ? 0 : space.position(key);
     ClientEngine counting = engineFor(command);
@@ -153,16 +134,6 @@ final class PlainRequests<C, Q, R> {
 
   private ClientEngine engineFor(@Nullable Object request) {
     return request instanceof BackgroundRequest ? engine.internal() : engine;
-  }
-
-  private static void warnOfRetries(Object command) {
-    if (!(command instanceof IdempotentCommand)) {
-      LOG.warn(
-          "a command of the type {} is proposed without a request id, so a retry applies it twice."
-              + " Use RaftClient.proposeOnce, unless that does no harm. A client says this once if"
-              + " raft-actors.determinism.mode is strict",
-          command.getClass().getName());
-    }
   }
 
   CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level, Duration within) {

@@ -56,9 +56,7 @@ class DifferingReplicasTest {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(
                 system -> RaftApplication.of(CODECS, StateStore.get(system).factory(new Random())))
-            .settings(
-                "raft-actors.node.partitions = 1, raft-actors.node.client.deadline = 30s,"
-                    + " raft-actors.determinism.mode = strict")
+            .settings("raft-actors.node.partitions = 1, raft-actors.node.client.deadline = 30s")
             .start()) {
       var client = cluster.remote().client(CODECS);
       Retry.commit(id -> client.proposeOnce("a", "a", RequestId.forCommand(id)));

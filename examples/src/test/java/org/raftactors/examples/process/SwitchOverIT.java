@@ -273,7 +273,6 @@ class SwitchOverIT {
       node { node-id = n%d, initial-nodes = [%s], partitions = 2, bootstrap = on }
       node.client.exactly-once { id-time-to-live = 1h, deadline = 2s }
       partition.apply-stall-timeout = 3s
-      determinism.mode = strict
       leader-balancing.enabled = off
       persistence.rocksdb.store.directory = "%s"
       admin.server.port = %d

@@ -83,7 +83,6 @@ final class LetterNode implements AutoCloseable {
         raft-actors {
           node { node-id = "n1", initial-nodes = ["n1@127.0.0.1:%d"], partitions = 2 }
           node.client.deadline = 50s
-          determinism.mode = strict
           persistence.rocksdb.store.directory = "%s"
           log-archive { directory = "%s", every = 1s, base-every = %s }
         }

@@ -49,7 +49,6 @@ import org.raftactors.internal.actor.shared.RestartPolicy;
 import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.network.remoting.LargeMessages;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
@@ -136,7 +135,6 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     TailBudget.get(context.getSystem()); // a wrong setting is found here, not by each incarnation
     ResultBudget.get(context.getSystem());
     TableBudget.get(context.getSystem());
-    Determinism.of(context.getSystem());
     CommandWatch.timeoutOf(context.getSystem());
     this.peers = new HashMap<>(peers);
     this.backoff =

@@ -6,7 +6,6 @@ import org.raftactors.internal.actor.machine.ResultBudget;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.network.link.LinksOfSystem;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -30,7 +29,6 @@ public final class SharedSettings {
       ResultBudget.get(system);
       TailBudget.get(system);
       StartLimiter.get(system);
-      Determinism.of(system);
       CommandWatch.timeoutOf(system);
       SnapshotLimits.get(system);
       LinksOfSystem.checkSettings(system.settings().config());

@@ -57,8 +57,8 @@ final class ObservedRecorder<C, Q, R> {
   }
 
   /**
-   * Shows the single commands of successive entries as those of one entry. In a cluster, batches and
-   * messages share an index only by chance, so a row that is named by it would pass most tests.
+   * Shows the single commands of successive entries as those of one entry. In a cluster, batches
+   * and messages share an index only by chance, so a row that is named by it would pass most tests.
    */
   static BatchContext sharingItsIndex(BatchContext context) {
     long before = context.index() - 1;

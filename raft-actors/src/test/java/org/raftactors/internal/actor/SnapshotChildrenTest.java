@@ -47,7 +47,6 @@ import org.raftactors.internal.actor.machine.host.StateMachineHost;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
@@ -139,10 +138,7 @@ class SnapshotChildrenTest {
                         new UnansweredRequests().progress(),
                         context.getSelf(),
                         new StateMachineHost.Surroundings(
-                            () -> -1,
-                            size -> {},
-                            stored -> {},
-                            new ReplayCheck(WriteMark.NONE, Determinism.STANDARD))),
+                            () -> -1, size -> {}, stored -> {}, new ReplayCheck(WriteMark.NONE))),
                     "state-machine");
             SnapshotChildren children =
                 new SnapshotChildren(context, blueprint, snapshots, hostRef);

@@ -35,7 +35,6 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.formation.NameWatch;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -102,9 +101,6 @@ final class Upkeep {
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
     setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
-    if (Determinism.of(context.getSystem()) == Determinism.STRICT) { // for the check of replays
-      setup.state().releases().gate().dataNeeds(Feature.REPLAY_CHECKS);
-    }
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 

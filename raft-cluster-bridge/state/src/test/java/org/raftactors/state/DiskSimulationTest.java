@@ -113,7 +113,8 @@ class DiskSimulationTest {
         DiskSimulation.recording(Scripted.CODECS, new Entries(byIndex), load("a book"))
             .faults()
             .seeds(1, 1)
-            .atRest((state, applied) -> assertThat(state.query("a")).isEqualTo("" + applied.size()));
+            .atRest(
+                (state, applied) -> assertThat(state.query("a")).isEqualTo("" + applied.size()));
 
     assertThatThrownBy(simulation::run)
         .hasMessageContainingAll("violates atRest", "fails after these commands");

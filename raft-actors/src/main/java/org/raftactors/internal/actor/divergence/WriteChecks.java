@@ -25,7 +25,6 @@ import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.archive.RoundDigests;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.WriteAlarms;
@@ -76,7 +75,7 @@ public final class WriteChecks implements WriteComparison.Shell {
     this.marks =
         new WriteMarks(
             context, incarnation.blueprint(), core, durable.writeMark(), this::lacksMajority);
-    this.replay = new ReplayCheck(durable.writeMark(), Determinism.of(context.getSystem()));
+    this.replay = new ReplayCheck(durable.writeMark());
   }
 
   private boolean lacksMajority() {
@@ -85,7 +84,7 @@ public final class WriteChecks implements WriteComparison.Shell {
 
   /** True while the replica must accept no write, fire no timer and send no message. */
   public boolean holdsWrites() {
-    return replay.isStrict() && lacksMajority();
+    return lacksMajority();
   }
 
   /** Adds the digest of the applied writes to an event that is about to be written. */
@@ -105,14 +104,6 @@ public final class WriteChecks implements WriteComparison.Shell {
           check(comparison(now), now);
         }
       }
-    } else if (message instanceof ShellMessage.ReplayDiffers differs) {
-      alarm(
-          differs.description(),
-          "The code of apply has changed, or is not deterministic. The replica goes on, so"
-              + " confirmed commands may have another outcome now, but their messages to other"
-              + " keys stay delivered. Check the state, run 'stalled-pairs --audit', and put new"
-              + " behaviour only into new commands. With raft-actors.determinism.mode = strict,"
-              + " the replica would have stopped");
     } else if (message instanceof ShellMessage.ComparisonEnded) {
       comparison(now).timeIsUp(core.asleep() != null);
     } else if (message instanceof ShellMessage.MarkIsDue) {
@@ -261,22 +252,18 @@ public final class WriteChecks implements WriteComparison.Shell {
 
   @Override
   public void alarm(String text) {
-    alarm(
-        text,
+    String advice =
         "The state machine is not deterministic, or the nodes run different versions of"
             + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
-            + " replicas may give different answers, and the partition rejects writes if"
-            + " raft-actors.determinism.mode is strict. In that case, do not restart all"
+            + " replicas may give different answers, and the partition rejects writes."
+            + " In that case, do not restart all"
             + " nodes yet, because a restart replays confirmed commands with other outcomes, even"
             + " if the replicas agree afterwards. Stop the clients, take a backup, and restore it"
             + " on all nodes with corrected code, which gives them the state of one replica. If no"
             + " node has the server for operators, restart a single node with that server. Reads,"
             + " retries and the restored state can all contradict confirmed answers. So correct"
             + " the restored state only from your clients' records of those answers, and run"
-            + " 'stalled-pairs --audit'");
-  }
-
-  private void alarm(String text, String advice) {
+            + " 'stalled-pairs --audit'";
     String label = incarnation.blueprint().label();
     WriteAlarms.get(context.getSystem()).writesDiffer(label + " " + text);
     AlarmCounters.get(context.getSystem()).stateDiffers();

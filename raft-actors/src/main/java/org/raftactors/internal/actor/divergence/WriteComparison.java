@@ -33,7 +33,7 @@ import org.raftactors.snapshot.Outvoted;
  *
  * <p>The leader's digest counts no more than any other. A replica stops only if a majority of the
  * voters agrees on another digest. Without such a majority nobody is known to be right, so all
- * replicas go on, and reject writes only in the mode {@code strict}.
+ * replicas go on, but reject writes.
  */
 final class WriteComparison {
 

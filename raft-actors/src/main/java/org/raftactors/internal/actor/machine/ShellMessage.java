@@ -99,13 +99,6 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   public record Wrote(long origin, long index, long[] values, boolean due)
       implements ShellMessage {}
 
-  /**
-   * From the state machine's host: it goes on although its {@code ReplayCheck} has failed.
-   *
-   * @param description the rest of a sentence about the replica
-   */
-  public record ReplayDiffers(String description) implements ShellMessage {}
-
   /** From the timer of the {@code WriteComparison}: the other replicas have had time to answer. */
   enum ComparisonEnded implements ShellMessage {
     INSTANCE

@@ -113,9 +113,6 @@ public final class SnapshotSource {
 
   private boolean held;
 
-  /** True while a snapshot is due whatever the policy says. */
-  private boolean demanded;
-
   /** Time of the last entry in the newest snapshot. */
   private long savedMillis;
 
@@ -198,11 +195,6 @@ public final class SnapshotSource {
     held = holds;
   }
 
-  /** Makes a snapshot due. No view may be open. */
-  public void demand() {
-    demanded = true;
-  }
-
   public void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
     taker = newTaker;
     policy = newPolicy;
@@ -227,7 +219,6 @@ public final class SnapshotSource {
     applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
-    demanded = false;
     told = false;
   }
 
@@ -300,8 +291,7 @@ public final class SnapshotSource {
     if (taker != null
         && policy != null
         && !told
-        && (demanded
-            || isReshaped()
+        && (isReshaped()
             || policy.isDue(entries, bytes, lastSizeBytes)
             || (rebuildable && hasNews() && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
       told = true;
@@ -337,7 +327,6 @@ public final class SnapshotSource {
     applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
-    demanded = false;
     told = false;
     tellIfDue();
   }

@@ -61,7 +61,9 @@ public enum Feature {
       5,
       "The replicated journal [erases an entity](disks.md#erasing-data) or makes a [large"
           + " deletion](../CHANGELOG.md#upgrading-from-030)."),
-  REPLAY_CHECKS(5, 5, "A node runs with `raft-actors.determinism.mode = strict`."),
+
+  /** A replica stores the digest of its writes with its log, to check a later replay. */
+  REPLAY_CHECKS(5, 5),
 
   /** The header of a backup records the format level, which keeps earlier releases out. */
   LEVEL_IN_BACKUPS(5, 5),

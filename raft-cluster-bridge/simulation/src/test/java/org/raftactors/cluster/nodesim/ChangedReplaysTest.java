@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,9 +26,11 @@ import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
+import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.state.OpenBatches;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 
@@ -35,7 +38,6 @@ import org.raftactors.cluster.nodesim.state.StateDisk;
 @Tag("long")
 class ChangedReplaysTest {
 
-  private static final String MODE = "raft-actors.determinism.mode";
   private static final String KEY = "k0";
   private static final Defect CHANGE = new Defect(Symptom.DIFFERS, any -> false, false);
 
@@ -51,8 +53,7 @@ class ChangedReplaysTest {
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "3, true"})
   void changedApply_stopsEachReplica_untilTheEarlierCodeIsBack(int nodes, boolean bulky) {
-    start(
-        nodes, bulky ? Map.of(MODE, "strict", OpenBatches.SETTING, true) : Map.of(MODE, "strict"));
+    start(nodes, bulky ? Map.of(OpenBatches.SETTING, true) : Map.of());
     confirm(20);
     cluster.pass(2);
 
@@ -75,7 +76,7 @@ class ChangedReplaysTest {
 
   @Test
   void changeOfTheLastCommand_isNoticedSooner_whenThePartitionSendsMessages() {
-    start(1, Map.of(MODE, "strict", Bank.SETTING, true));
+    start(1, Map.of(Bank.SETTING, true));
     for (String account : Bank.ACCOUNTS) {
       propose(account, new Order(account, Order.Kind.DEPOSIT, "d" + account, 5, "-").toString());
       propose(account, new Order(account, Order.Kind.PAY, "p" + account, 1, account).toString());
@@ -89,20 +90,9 @@ class ChangedReplaysTest {
     assertAllHaveStopped();
   }
 
-  @ParameterizedTest
-  @CsvSource({"strict, 1", "standard, 0"})
-  void client_warnsOnceOfProposalsWithoutAnId_whenTheModeIsStrict(String mode, int warnings) {
-    start(1, Map.of(MODE, mode));
-    confirm(3);
-
-    assertThat(cluster.world.trace().lines())
-        .filteredOn(line -> line.contains("WARN PlainRequests"))
-        .hasSize(warnings);
-  }
-
   @Test
   void mark_isStored_whenTheDiskHasRoomAgain() {
-    start(3, Map.of(MODE, "strict"));
+    start(3, Map.of());
     cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4);
     cluster.pass(10);
     confirm(1);
@@ -117,7 +107,7 @@ class ChangedReplaysTest {
 
   @Test
   void earlierCode_recovers_afterAnInterruptedReplay() {
-    start(1, Map.of(MODE, "strict", OpenBatches.SETTING, true));
+    start(1, Map.of(OpenBatches.SETTING, true));
     confirm(20);
     cluster.pass(2);
     Machine only = cluster.node(1);
@@ -138,7 +128,6 @@ class ChangedReplaysTest {
   @Test
   void uncheckedReplays_outvoteNobody() {
     Map<String, Object> settings = new TreeMap<>(ApplicationFault.THREADS_THAT_MAY_HANG);
-    settings.put(MODE, "strict");
     settings.put(OpenBatches.SETTING, true);
     settings.put("raft-actors.leader-balancing.enabled", false);
     settings.put("raft-actors.partition.apply-stall-timeout", "10m");
@@ -162,35 +151,26 @@ class ChangedReplaysTest {
   }
 
   @Test
-  void standardMode_reportsTheNewOutcomeAndKeepsIt() {
-    start(3, Map.of(MODE, "strict", OpenBatches.SETTING, true));
+  void recovery_acceptsTheNewOutcome_whenTheEarlierCodeIsLost() throws IOException {
+    start(3, Map.of(OpenBatches.SETTING, true));
     confirm(20);
     cluster.pass(2);
     crashAndChange();
+    assertAllHaveStopped();
 
-    cluster.site.machines().forEach(each -> each.settings().put(MODE, "standard"));
-    restartAll();
-    assertServes();
-    assertThat(cluster.findings("states-differ"))
-        .hasSize(3)
-        .allMatch(finding -> finding.text().contains("has replayed its log"));
+    cluster.site.machines().forEach(Machine::kill);
+    new Recovering(cluster.site, cluster.site.machines(), cluster.world.random("operator"))
+        .recover();
+    cluster.start();
 
-    cluster.site.machines().forEach(each -> each.settings().put(MODE, "strict"));
-    long acceptedAt = cluster.world.now();
-    crashAndChange();
     assertServes();
-    assertThat(cluster.site.machines())
-        .as("a snapshot has the accepted commands")
-        .noneMatch(each -> each.application().hasAppliedSince(acceptedAt, KEY));
+    propose(KEY, KEY + " later").resultOrThrow();
   }
 
-  @ParameterizedTest
-  @CsvSource({"strict, true", "standard, false"})
-  void replicasThatAllDiffer_rejectWritesIfStrictAndStartWithCorrectedCode(
-      String mode, boolean rejects) {
-    start(3, Map.of(MODE, mode));
+  @Test
+  void replicasThatAllDiffer_rejectWritesAndStartWithCorrectedCode() {
+    start(3, Map.of());
     Machine first = cluster.node(1);
-    cluster.ask(first, node -> first.process().client().requestLevel(5, Duration.ofSeconds(10)));
     Instant due = Instant.ofEpochMilli(first.clock().millis()).plusSeconds(15);
     cluster
         .ask(first, node -> first.process().client().setTimer(KEY, "t", due, KEY + " timer"))
@@ -206,9 +186,9 @@ class ChangedReplaysTest {
     ProposalResult<String> late = propose(KEY, KEY + " late");
     assertThat(late instanceof Rejection no && no.cause().equals(RejectCause.STATES_DIFFER))
         .as(late.toString())
-        .isEqualTo(rejects);
+        .isTrue();
     assertThat(read().resultOrThrow()).startsWith(confirmed.toString());
-    assertThat(read().resultOrThrow().contains("timer")).isEqualTo(!rejects);
+    assertThat(read().resultOrThrow()).doesNotContain("timer");
 
     cluster.site.machines().forEach(each -> each.state().killBeforeFlush());
     cluster.start();
@@ -218,6 +198,7 @@ class ChangedReplaysTest {
 
   private void start(int nodes, Map<String, Object> more) {
     Map<String, Object> settings = new TreeMap<>(more);
+    settings.put(NodeConfiguration.NEWEST_LEVEL, true);
     settings.put(StateDisk.SETTING, true);
     settings.put(Application.SETTING, true);
     cluster = new SteeredCluster(nodes, settings, false).start();

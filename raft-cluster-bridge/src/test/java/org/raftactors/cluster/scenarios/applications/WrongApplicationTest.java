@@ -109,7 +109,8 @@ class WrongApplicationTest {
       RaftRemote remote = RaftRemote.get(cluster.remote(""));
       done(remote.mainClient(main.codecs()).propose("a", "meant", LONG)).resultOrThrow();
 
-      assertThatThrownBy(() -> done(remote.client(notes.application().codecs()).propose("a", "lost")))
+      assertThatThrownBy(
+              () -> done(remote.client(notes.application().codecs()).propose("a", "lost")))
           .hasMessageContainingAll("named application 'notes'", "mainClient");
 
       assertThat(applied).containsExactly("meant");

@@ -429,22 +429,14 @@ public final class StateMachineHost<C, Q, R> {
   private void applied(LogEntry entry) {
     ReplayCheck replay = replica.replay();
     if (replay.differsAt(entry.index(), hosted.state().writes())) {
-      if (replay.isStrict()) {
-        throw replay.failure(label);
-      }
-      shell.tell(new ShellMessage.ReplayDiffers(replay.describe()));
-      source.demand();
+      throw replay.failure(label);
     }
     digests.applied(entry.index(), source, hosted.state().writes());
   }
 
-  /**
-   * True while a replay may yet turn out to differ from what the replica wrote before. A blocked
-   * replay has no end in sight, so only the mode {@code strict} waits for it.
-   */
+  /** True while a replay may yet turn out to differ from what the replica wrote before. */
   private boolean isUnchecked() {
-    ReplayCheck replay = replica.replay();
-    return replay.isPendingAt(position.index()) && (replay.isStrict() || !blocked);
+    return replica.replay().distrusts(position.index());
   }
 
   private void count(LogEntry entry) {

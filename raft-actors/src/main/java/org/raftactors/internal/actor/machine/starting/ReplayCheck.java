@@ -4,7 +4,6 @@ import org.raftactors.core.write.WriteMark;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.apply.StoredDigest;
 import org.raftactors.internal.commands.apply.WriteDigest;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.monitoring.FailureCode;
 
 /**
@@ -13,29 +12,17 @@ import org.raftactors.monitoring.FailureCode;
  * The mark's entry is committed, so the replay reaches it without a leader. Until then, the state
  * answers no query, sends no message and becomes no snapshot.
  *
- * <p>In the mode {@code standard}, the replica reports a difference and goes on. It takes a
- * snapshot then, so that no later start replays these entries again.
- *
- * <p>In the mode {@code strict}, the replica stops. A replay that fits into one batch leaves the
- * stored state as it was. A longer replay stores rows that may be wrong, and says so in their
- * {@link StoredDigest}. If it does not pass the mark, the next start rebuilds the state.
+ * <p>At a difference, the replica stops. A replay that fits into one batch leaves the stored state
+ * as it was. A longer replay stores rows that may be wrong, and says so in their {@link
+ * StoredDigest}. If it does not pass the mark, the next start rebuilds the state.
  *
  * @param mark the mark that the journal had at the start
  */
-public record ReplayCheck(WriteMark mark, Determinism mode) {
+public record ReplayCheck(WriteMark mark) {
 
-  public boolean isStrict() {
-    return mode == Determinism.STRICT;
-  }
-
-  /** Tells whether a state at this index has yet to reach the mark. */
-  public boolean isPendingAt(long index) {
-    return index < mark.index();
-  }
-
-  /** Tells whether a state at this index must be neither compared nor kept over a restart. */
+  /** Tells whether a state at this index must be neither used, compared nor kept over a restart. */
   public boolean distrusts(long index) {
-    return isStrict() && isPendingAt(index);
+    return index < mark.index();
   }
 
   /** Tells whether the digest after an entry contradicts the mark. */
@@ -45,26 +32,21 @@ public record ReplayCheck(WriteMark mark, Determinism mode) {
         && writes.value() != mark.value();
   }
 
-  /** Describes a difference, as the rest of a sentence about the replica. */
-  public String describe() {
-    return "has replayed its log up to entry %d with other writes than before its start."
-        .formatted(mark.index());
-  }
-
   public StateMachineFailure failure(String label) {
     return new StateMachineFailure(
         FailureCode.REPLAY_DIFFERS,
         label
-            + " "
-            + describe()
+            + " has replayed its log up to entry "
+            + mark.index()
+            + " with other writes than before its start."
             + " It stops, because confirmed commands would get another outcome. The code of apply"
             + " has changed, or is not deterministic. The log is intact. Start the earlier code,"
             + " and put the new behaviour into a new command. If a stored command must change,"
             + " first stop the clients, and have the earlier code take a snapshot of every"
             + " partition on every node, with RaftNode.takeSnapshot or the command 'snapshot'. If"
             + " the earlier code stops, too, stop the node and delete the folder 'state' in its"
-            + " directory. Do not switch off raft-actors.determinism.mode = strict to get past this"
-            + " error: answers and messages to other keys cannot be taken back, so that can create"
-            + " or destroy money");
+            + " directory. If no code repeats the earlier writes, make a new cluster from the files"
+            + " with the command 'recover', which accepts the new outcomes. Answers and messages to"
+            + " other keys cannot be taken back, so that can create or destroy money");
   }
 }

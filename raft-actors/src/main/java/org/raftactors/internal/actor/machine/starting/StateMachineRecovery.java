@@ -28,7 +28,6 @@ import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.apply.EntryMark;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.FailurePhrases;
@@ -110,7 +109,7 @@ public final class StateMachineRecovery<C, Q, R> {
       StartingIncarnation<C, Q, R> incarnation,
       ShellMessage.Recovered recovered) {
     DurableState durable = recovered.durable();
-    this.replayCheck = new ReplayCheck(durable.writeMark(), Determinism.of(context.getSystem()));
+    this.replayCheck = new ReplayCheck(durable.writeMark());
     this.lastMark = lastMark(recovered.log());
     this.blueprint = incarnation.blueprint();
     this.tenancy = incarnation.tenancy();

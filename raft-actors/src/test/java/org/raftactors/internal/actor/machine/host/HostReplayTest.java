@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
@@ -53,7 +51,6 @@ import org.raftactors.internal.commands.apply.HostedState;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.snapshot.SnapshotPostponed;
 import org.raftactors.snapshot.SnapshotTaker;
 
@@ -80,10 +77,9 @@ class HostReplayTest {
     kit.shutdownTestKit();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void replay_holdsBackQueriesMessagesAndSnapshots_untilItsMark(Determinism mode) {
-    startHost(mode);
+  @Test
+  void replay_holdsBackQueriesMessagesAndSnapshots_untilItsMark() {
+    startHost();
 
     apply(1, READABLE);
     assertThat(answersQueries()).isFalse();
@@ -99,21 +95,20 @@ class HostReplayTest {
     assertThat(view()).isInstanceOf(SnapshotTaker.Taken.class);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void blockedReplay_holdsBackOnlyIfStrict(Determinism mode) {
-    startHost(mode);
+  @Test
+  void blockedReplay_holdsBackQueriesAndMessages() {
+    startHost();
 
     apply(1, READABLE);
     apply(2, UNREADABLE);
 
-    assertThat(answersQueries()).isEqualTo(mode == Determinism.STANDARD);
-    assertThat(scans).hasValue(mode == Determinism.STANDARD ? 1 : 0);
+    assertThat(answersQueries()).isFalse();
+    assertThat(scans).hasValue(0);
   }
 
   @Test
   void messages_wait_whileTheStateIsDisputed() {
-    startHost(Determinism.STRICT);
+    startHost();
     apply(1, READABLE);
 
     host.tell(new HostMessage.Disputed(true));
@@ -128,7 +123,7 @@ class HostReplayTest {
 
   @Test
   void host_evaluatesNothing_whileItsStateIsUncheckedOrDisputed() {
-    startHost(Determinism.STRICT);
+    startHost();
     apply(1, READABLE);
     assertThat(evaluate(2)).isEmpty();
 
@@ -156,7 +151,7 @@ class HostReplayTest {
     host = kit.system().ignoreRef();
   }
 
-  private void startHost(Determinism mode) {
+  private void startHost() {
     ReplicaBlueprint<String, String, String> blueprint =
         new ReplicaBlueprint<>(
             PartitionSettings.of(
@@ -171,7 +166,7 @@ class HostReplayTest {
             ReplicaEnvironment.standard(ProcessEnvironment.real()));
     DurableState log =
         DurableState.initial(SnapshotBase.initial(Configuration.ofVoters(List.of(ONE))));
-    ReplayCheck replay = new ReplayCheck(new WriteMark(2, 0, 0), mode);
+    ReplayCheck replay = new ReplayCheck(new WriteMark(2, 0, 0));
     host =
         kit.spawn(
             StateMachineHost.create(

@@ -64,7 +64,6 @@ import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.internal.support.settings.Determinism;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -142,7 +141,7 @@ class HostSnapshotsTest {
         durable,
         snapshots,
         bytes -> {},
-        new ReplayCheck(WriteMark.NONE, Determinism.STANDARD));
+        new ReplayCheck(WriteMark.NONE));
   }
 
   private ActorRef<HostMessage> host(
@@ -155,10 +154,7 @@ class HostSnapshotsTest {
                 unanswered.progress(),
                 shell.ref(),
                 new StateMachineHost.Surroundings(
-                    () -> -1,
-                    size -> {},
-                    stored -> {},
-                    new ReplayCheck(WriteMark.NONE, Determinism.STANDARD))));
+                    () -> -1, size -> {}, stored -> {}, new ReplayCheck(WriteMark.NONE))));
     if (policy != null) {
       host.tell(new HostMessage.Attach(taker.ref(), policy));
     }

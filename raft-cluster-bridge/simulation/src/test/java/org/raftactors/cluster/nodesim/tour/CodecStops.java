@@ -98,7 +98,8 @@ record CodecStops(Visit visit, Writes writes) {
     String key = visit.oneOf(Clients.KEYS);
     RemoteProcess at = visit.remote();
     Codec<String> text = Ledger.CODECS.command();
-    var mute = visit.get(at, () -> at.remote().mainClient(new Codecs<>(new Unreadable(), text, text)));
+    var mute =
+        visit.get(at, () -> at.remote().mainClient(new Codecs<>(new Unreadable(), text, text)));
     String unsent = writes.never(key, "its codec cannot read it back").command();
     RequestId id = RequestId.of(unsent, "");
     visit.expectFailure("an unreadable command", WRONG, at, () -> mute.propose(key, unsent));
@@ -117,7 +118,8 @@ record CodecStops(Visit visit, Writes writes) {
   }
 
   private void unreadableResults(RemoteProcess at, String key, Codec<String> text) {
-    var deaf = visit.get(at, () -> at.remote().mainClient(new Codecs<>(text, text, new Unreadable())));
+    var deaf =
+        visit.get(at, () -> at.remote().mainClient(new Codecs<>(text, text, new Unreadable())));
     String applied = writes.to(key).command();
     visit.expectFailure(
         "an unreadable result", IllegalStateException.class, at, () -> deaf.propose(key, applied));

@@ -36,9 +36,9 @@ final class FailureRemedies {
           "Keep its files. Start the version of the state machine that ran before, and put"
               + " the new behaviour into a new command. If a stored command must change, first"
               + " stop the clients, and have that version take a snapshot of every partition"
-              + " on every node, with RaftNode.takeSnapshot or the command 'snapshot'. Do"
-              + " not switch off raft-actors.determinism.mode = strict to get past this:"
-              + " answers and messages to other keys cannot be taken back.";
+              + " on every node, with RaftNode.takeSnapshot or the command 'snapshot'. If"
+              + " no version repeats the earlier writes, the command 'recover' accepts the new"
+              + " outcomes, although answers and messages to other keys cannot be taken back.";
       case RESHAPE_FAILED ->
           "Keep its files. Deploy a state machine whose split and merge succeed, and restart the"
               + " node."

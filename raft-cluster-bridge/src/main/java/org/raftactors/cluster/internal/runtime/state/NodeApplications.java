@@ -6,13 +6,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.raftactors.Codecs;
-import org.raftactors.codec.KeyedCodec;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.codec.KeyedCodec;
 
 /** The applications that a node was started with. Immutable. */
 public final class NodeApplications {
@@ -59,7 +59,8 @@ public final class NodeApplications {
   /**
    * Returns the names of the named applications by the class names of their commands. It leaves out
    * every class that a client of the main application could use as well. Each name is also listed
-   * under its {@link #formatOf}, by which a client without a replica recognizes any named application.
+   * under its {@link #formatOf}, by which a client without a replica recognizes any named
+   * application.
    */
   public Map<String, String> namedTypes() {
     Map<String, String> names = new TreeMap<>();
