@@ -15,6 +15,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.security.Security;
@@ -47,6 +48,7 @@ public final class Preconditions {
       checkPlugins(system.settings().config(), doubts);
     }
     HostCluster.checkForming(system.settings().config());
+    checkOwnActors(system.settings().config());
     HostCluster.checkRole(system.settings().config());
     HostCluster.warnings(system.settings().config()).forEach(LOG::warn);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
@@ -76,6 +78,27 @@ public final class Preconditions {
       if (!type.startsWith(RocksDbStores.class.getPackageName() + ".")) {
         doubts.accept(text.formatted(plugin, type, StorageSettings.OTHER_JOURNALS));
       }
+    }
+  }
+
+  /** A backup, a restore point and a replacement of the node have only the partitions. */
+  private static void checkOwnActors(Config config) {
+    String setting = "pekko.persistence.journal.plugin";
+    String plugin = config.getString(setting);
+    boolean isAllowed = SettingsReader.of(config, "raft-actors.node").flag("unsaved-actors");
+    if (!isAllowed
+        && !plugin.isEmpty()
+        && config.hasPath(plugin + ".store")
+        && config
+            .getValue(plugin + ".store")
+            .unwrapped()
+            .equals(StorageSettings.storePath(config))) {
+      throw new IllegalArgumentException(
+          ("%s = %s keeps the application's persistent actors in the node's store, but no backup or"
+                  + " restore point has them, so a restore or a replacement of the node loses them."
+                  + " Use the replicated journal or another journal. If you save their events"
+                  + " yourself, or can lose them, set raft-actors.node.unsaved-actors = on")
+              .formatted(setting, plugin));
     }
   }
 

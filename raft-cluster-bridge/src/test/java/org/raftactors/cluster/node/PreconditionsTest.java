@@ -123,6 +123,15 @@ class PreconditionsTest {
             doubt -> assertThat(doubt).contains(reader));
   }
 
+  @Test
+  void ownActorsInTheStoreOfTheNode_areRefused_unlessTheyMayStayUnsaved() {
+    String own = "pekko.persistence.journal.plugin = \"" + RocksDbStores.JOURNAL_PLUGIN_ID + "\"";
+
+    assertThatThrownBy(() -> doubtsAbout(own))
+        .hasMessageContainingAll("no backup", "raft-actors.node.unsaved-actors = on");
+    assertThat(doubtsAbout(own, "raft-actors.node.unsaved-actors = on")).isEmpty();
+  }
+
   private List<String> doubtsAbout(String... settings) {
     var config = NodeConfigs.of("n1", roster, directory, settings);
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "conditions", config);

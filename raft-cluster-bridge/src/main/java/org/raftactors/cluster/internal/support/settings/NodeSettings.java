@@ -79,6 +79,7 @@ public record NodeSettings(
     "founding-delay",
     "cluster-id",
     "cluster-kind",
+    "unsaved-actors",
     "join",
     "replaces",
     "join-timeout",
