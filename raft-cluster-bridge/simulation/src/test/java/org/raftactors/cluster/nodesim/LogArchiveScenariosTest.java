@@ -76,6 +76,7 @@ class LogArchiveScenariosTest {
       assertThat(archived.store.listings).isOne();
 
       restoreOntoANewMachine(archived);
+      cluster.ask(node -> node.cluster().resume());
 
       NodeProcess at = cluster.any();
       for (String key : List.of("k1", "m1")) {
