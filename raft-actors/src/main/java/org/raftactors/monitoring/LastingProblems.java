@@ -31,6 +31,7 @@ public final class LastingProblems implements Extension {
     WAITING_COMMANDS_UNREADABLE,
     WAITING_COMMANDS_UNCHECKED,
     LOG_TIME_AHEAD,
+    IDS_OUTGROW_DISK,
     CLEANUP_FAILS,
     FORGETTING_BEHIND,
     WORKER_STUCK,

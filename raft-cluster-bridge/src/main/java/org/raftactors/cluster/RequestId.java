@@ -14,10 +14,11 @@ import org.raftactors.internal.support.util.Hashes;
  * number. Proposals with the same key and id are applied once, from whichever node they come.
  *
  * <p>A partition keeps an id for at least {@code
- * raft-actors.node.client.exactly-once.id-time-to-live}, or for twice the deadline of its call if
- * that is longer. From format level 5 on, each retry that the partition recognizes lets that time
- * begin anew. The time is only a lower bound. Expiry is measured by the timestamps of log entries,
- * and the gap between two entries counts as 10 s at most, unless the leader has recorded that the
+ * raft-actors.node.client.exactly-once.id-time-to-live}, which by default is a day with {@code
+ * StateStore.recording} and ten minutes otherwise, or for twice the deadline of its call if that is
+ * longer. From format level 5 on, each retry that the partition recognizes lets that time begin
+ * anew. The time is only a lower bound. Expiry is measured by the timestamps of log entries, and
+ * the gap between two entries counts as 10 s at most, unless the leader has recorded that the
  * partition was idle. Ids therefore survive a stop of the whole cluster, and a jump of the clocks
  * costs them at most 10 s. If writes are more than 10 s apart, or the leader changes, an id can
  * live much longer. The same holds for sessions and the outcomes of tickets.

@@ -190,6 +190,11 @@ public final class HostedTable {
     return state == null ? -1 : state.sections.longestMillis(state.clock());
   }
 
+  /** {@return the age of the oldest request id in rows, or 0 if there are none} */
+  public long idRowsAgeMillis() {
+    return state == null ? 0 : state.sections.ageMillis(state.clock());
+  }
+
   /** Begins the forecast for entries that follow at once, and all have the given time. */
   public Forecast forecast(long millis) {
     return new Forecast(state != null ? state : new TableState(partition, 0, millis), millis);

@@ -100,6 +100,15 @@ final class IdSections {
     return isEmpty() ? -1 : Math.max(0, deadlines[latest()] - clock);
   }
 
+  /** Returns the time since the first id that is still held, or 0 without one. */
+  long ageMillis(long clock) {
+    long age = 0;
+    for (int each = 0; each < COUNT; each++) {
+      age = holdsIds(each) ? Math.max(age, clock - openedAt[each]) : age;
+    }
+    return age;
+  }
+
   List<Row> rows(long clock) {
     List<Row> rows = new ArrayList<>(COUNT);
     for (int each = 0; each < COUNT; each++) {

@@ -153,8 +153,9 @@ public final class RaftLease extends Lease {
   }
 
   /**
-   * Tells whether this instance certainly holds the lease. The call reads the monotonic clock and
-   * sends nothing, so it is cheap, and it is right after a pause of the process.
+   * Tells whether this instance certainly holds the lease. The call reads the clocks and sends
+   * nothing, so it is cheap, and it is right after a pause of the process or a suspension of its
+   * machine. After a leap of the wall clock, it is false until the next renewal.
    *
    * @return true for at most one instance at a time
    */

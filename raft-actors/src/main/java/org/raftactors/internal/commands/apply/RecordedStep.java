@@ -47,6 +47,9 @@ public final class RecordedStep<R> {
     default void redo(Body body, Verdict.Done done) {}
 
     default void changeIds(Consumer<IdRows> change) {}
+
+    /** Learns of an id that was stored, and of the age of the oldest id. */
+    default void storedId(long resultBytes, long oldestMillis) {}
   }
 
   private final HostedTable table;
@@ -117,6 +120,7 @@ public final class RecordedStep<R> {
       return first;
     }
     rows.changeIds(ids -> StoredIds.write(ids, idSlot, request, log, first));
+    rows.storedId(first.resultBytes(), table.idRowsAgeMillis());
     return StoredIds.answerTo(request, entry, first);
   }
 

@@ -46,6 +46,7 @@ public final class IdLifetime implements Extension {
   private final ProcessEnvironment process;
   private final long heapMillis;
   private final long rowMillis;
+  private final IdGrowth growth;
   private volatile @Nullable Shorter latest;
 
   private IdLifetime(ActorSystem<?> system) {
@@ -57,6 +58,8 @@ public final class IdLifetime implements Extension {
     // A leap of the log time takes up to one step from an id.
     this.rowMillis = isAuto(config) ? bounded + HostedTable.MAX_STEP_MILLIS : bounded;
     this.process = ProcessEnvironment.of(system);
+    this.growth =
+        new IdGrowth(bounded, () -> process.nanoTime() / 1_000_000, process::currentTimeMillis);
   }
 
   private static boolean isAuto(Config config) {
@@ -66,6 +69,10 @@ public final class IdLifetime implements Extension {
   /** Reads the time for ids in rows. */
   public static Duration inRows(Config config) {
     return isAuto(config) ? IN_ROWS : config.getDuration(SETTING);
+  }
+
+  public IdGrowth growth() {
+    return growth;
   }
 
   public static IdLifetime get(ActorSystem<?> system) {

@@ -13,18 +13,21 @@ public final class JournalSetup extends Setup {
   private static final JournalSetup REAL = new JournalSetup(System::nanoTime, UUID::randomUUID);
 
   private final LongSupplier nanoTime;
+  private final LongSupplier wallMillis;
   private final Supplier<UUID> ids;
   private final Duration longestSave;
 
   /** Takes a monotonic clock, and a source of ids that no other process gives. */
   public JournalSetup(LongSupplier nanoTime, Supplier<UUID> ids) {
-    this(nanoTime, ids, Duration.ofHours(1));
+    this(nanoTime, System::currentTimeMillis, ids, Duration.ofHours(1));
   }
 
-  /** Also takes a shorter {@link #longestSave}. */
-  public JournalSetup(LongSupplier nanoTime, Supplier<UUID> ids, Duration longestSave) {
+  /** Also takes a wall clock, and a shorter {@link #longestSave}. */
+  public JournalSetup(
+      LongSupplier nanoTime, LongSupplier wallMillis, Supplier<UUID> ids, Duration longestSave) {
     this.longestSave = longestSave;
     this.nanoTime = nanoTime;
+    this.wallMillis = wallMillis;
     this.ids = ids;
   }
 
@@ -36,6 +39,11 @@ public final class JournalSetup extends Setup {
   /** Reads the monotonic clock. */
   public long nanoTime() {
     return nanoTime.getAsLong();
+  }
+
+  /** Reads the wall clock. */
+  public long currentTimeMillis() {
+    return wallMillis.getAsLong();
   }
 
   /** Gives a new random id. */

@@ -179,6 +179,11 @@ public final class Leases implements Extension, LeasePort {
   }
 
   @Override
+  public long wallMillis() {
+    return setup.currentTimeMillis();
+  }
+
+  @Override
   public boolean schedule(long nanos, Runnable task) {
     try {
       system.scheduler().scheduleOnce(Duration.ofNanos(Math.max(1, nanos)), task, timers);

@@ -27,8 +27,12 @@ public final class LeaseHolder {
    */
   private static final long TIME_TO_DELIVER_A_SUCCESS = Duration.ofMillis(100).toNanos();
 
-  /** A grant, and the time of the monotonic clock at which the holder stops trusting it. */
-  private record Hold(long grant, long until) {}
+  /**
+   * A grant, and the times on both clocks at which the holder stops trusting it. Only the wall
+   * clock shows a suspension. It may be wrong, so it withholds the grant only until the next
+   * renewal.
+   */
+  private record Hold(long grant, long until, long untilMillis) {}
 
   private final LeaseKeeper keeper;
   private final LeasePort port;
@@ -56,7 +60,18 @@ public final class LeaseHolder {
   /** Gives the grant number while the lease is certainly held. It depends on no timer. */
   public OptionalLong grant() {
     Hold held = hold;
-    return held != null && isTrusted(held) ? OptionalLong.of(held.grant()) : OptionalLong.empty();
+    return held != null && isTrusted(held) && !mayHaveExpired(held)
+        ? OptionalLong.of(held.grant())
+        : OptionalLong.empty();
+  }
+
+  private boolean mayHaveExpired(Hold held) {
+    return held.untilMillis() <= port.wallMillis();
+  }
+
+  private Hold holdFrom(long grant, long sent, long sentMillis) {
+    long trusted = keeper.times().trustedNanos();
+    return new Hold(grant, sent + trusted, sentMillis + trusted / 1_000_000);
   }
 
   private boolean isTrusted(Hold held) {
@@ -70,7 +85,12 @@ public final class LeaseHolder {
     CompletableFuture<Boolean> result;
     synchronized (this) {
       report = loseIfOverdue();
-      if (hold != null) {
+      Hold held = hold;
+      if (held != null && mayHaveExpired(held)) {
+        result =
+            CompletableFuture.failedFuture(
+                problem("awaits its renewal after a suspension or a leap of the clock. Try again"));
+      } else if (held != null) {
         isRenewedSinceSuccess = false;
         result = CompletableFuture.completedFuture(true);
       } else if (acquiring != null) {
@@ -97,12 +117,14 @@ public final class LeaseHolder {
     var command =
         new LeaseCommand.Acquire(name, owner, id, attempt, keeper.times().timeout().toMillis());
     long asked = port.nanoTime();
+    long askedMillis = port.wallMillis();
     return () -> {
       var unused =
           keeper
               .send(command, "the request for the lease " + LogText.key(name))
               .whenComplete(
-                  (answer, failure) -> onAnswer(result, number, asked, answer, failure).run());
+                  (answer, failure) ->
+                      onAnswer(result, number, asked, askedMillis, answer, failure).run());
     };
   }
 
@@ -110,6 +132,7 @@ public final class LeaseHolder {
       CompletableFuture<Boolean> result,
       long number,
       long asked,
+      long askedMillis,
       @Nullable LeaseAnswer answer,
       @Nullable Throwable failure) {
     if (acquiring == null || number != attempt) {
@@ -117,8 +140,9 @@ public final class LeaseHolder {
     }
     acquiring = null;
     if (answer instanceof LeaseAnswer.Granted granted) {
-      Hold held = new Hold(granted.grant(), asked + keeper.times().trustedNanos());
-      if (held.until() - port.nanoTime() < keeper.times().interval().toNanos()) {
+      Hold held = holdFrom(granted.grant(), asked, askedMillis);
+      if (held.until() - port.nanoTime() < keeper.times().interval().toNanos()
+          || mayHaveExpired(held)) {
         return () -> result.completeExceptionally(problem("was granted too late to be renewed"));
       }
       hold = held;
@@ -156,18 +180,18 @@ public final class LeaseHolder {
     return report;
   }
 
-  void onRenewal(long grant, long sent, boolean isExtended) {
+  void onRenewal(long grant, long sent, long sentMillis, boolean isExtended) {
     Runnable report;
     synchronized (this) {
       report = loseIfOverdue();
       Hold held = hold;
       if (held != null && held.grant() == grant) {
-        long until = sent + keeper.times().trustedNanos();
+        Hold renewed = holdFrom(grant, sent, sentMillis);
         if (!isExtended) {
           report =
               lose("has expired in the cluster, whose clocks have jumped or which was restored");
-        } else if (until - held.until() > 0) {
-          hold = new Hold(grant, until);
+        } else if (renewed.until() - held.until() > 0) {
+          hold = renewed;
           isRenewedSinceSuccess = true;
         }
       }

@@ -69,6 +69,7 @@ public final class LeaseKeeper {
 
   private void renew(List<Long> grants, Map<Long, LeaseHolder> due) {
     long sent = port.nanoTime();
+    long sentMillis = port.wallMillis();
     var unused =
         send(new LeaseCommand.Renew(grants), "the renewal of " + grants.size() + " leases")
             .whenComplete(
@@ -78,7 +79,7 @@ public final class LeaseKeeper {
                     for (long grant : grants) {
                       LeaseHolder holder = due.get(grant);
                       if (holder != null) {
-                        holder.onRenewal(grant, sent, !ended.contains(grant));
+                        holder.onRenewal(grant, sent, sentMillis, !ended.contains(grant));
                       }
                     }
                   } else if (failure != null) {

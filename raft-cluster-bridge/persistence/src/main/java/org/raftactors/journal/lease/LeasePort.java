@@ -10,6 +10,9 @@ public interface LeasePort {
   /** Reads the monotonic clock. */
   long nanoTime();
 
+  /** Reads the wall clock, which goes on while the machine is suspended. */
+  long wallMillis();
+
   /** Runs a task later, and returns false if the process is too far in its shutdown for that. */
   boolean schedule(long nanos, Runnable task);
 

@@ -83,6 +83,12 @@ class CoordinatorLeaseTest implements LeasePort {
     return now;
   }
 
+  /** The wall clock stands still, so that the monotonic clock alone must end a lease. */
+  @Override
+  public long wallMillis() {
+    return 0;
+  }
+
   @Override
   public boolean schedule(long nanos, Runnable task) {
     return timers.add(new Timer(now + nanos, task));

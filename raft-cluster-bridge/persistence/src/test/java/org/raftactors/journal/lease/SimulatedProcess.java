@@ -61,6 +61,12 @@ final class SimulatedProcess implements LeasePort {
     return origin + (long) (run.now() * rate);
   }
 
+  /** The wall clock stands still, so that the monotonic clock alone must end a lease. */
+  @Override
+  public long wallMillis() {
+    return 0;
+  }
+
   @Override
   public boolean schedule(long nanos, Runnable task) {
     after((long) (Math.max(0, nanos) / rate) + 1 + run.random.nextLong(10 * MILLI), task);

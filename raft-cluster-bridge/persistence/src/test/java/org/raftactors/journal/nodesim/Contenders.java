@@ -31,11 +31,11 @@ final class Contenders {
     this.world = world;
     this.hosts = hosts;
     this.random = world.random("contenders");
-    // lease.md: holders can overlap if clocks jump or stand still.
+    // lease.md: holders can overlap if clocks jump.
     this.hasTrueClocks =
         schedule.steps().stream()
             .map(Schedule.Step::action)
-            .noneMatch(each -> each == ProcessFault.SUSPEND || each == ProcessFault.CLOCK_JUMP);
+            .noneMatch(each -> each == ProcessFault.CLOCK_JUMP);
     next();
   }
 

@@ -74,7 +74,10 @@ final class Hosts {
     RandomGenerator random = process.random();
     process.install(
         new JournalSetup(
-            process::nanoTime, () -> new UUID(random.nextLong(), random.nextLong()), LONGEST_SAVE));
+            process::nanoTime,
+            process::currentTimeMillis,
+            () -> new UUID(random.nextLong(), random.nextLong()),
+            LONGEST_SAVE));
     process.install(
         new ExtensionSetup<Connection>(
             Connection.id(),

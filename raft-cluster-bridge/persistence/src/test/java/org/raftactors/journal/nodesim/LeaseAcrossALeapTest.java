@@ -56,10 +56,27 @@ class LeaseAcrossALeapTest {
         for (int second = 0; second < (by.isNegative() ? 80 : 15); second++) {
           var unused = Hosts.in(rival, () -> leaseOf(rival).acquire());
           assertThat(leaseOf(rival).checkLease()).isFalse();
-          assertThat(leaseOf(holder).checkLease()).isTrue();
+          assertThat(leaseOf(holder).checkLease()).isEqualTo(by.isNegative());
           world.runFor(Duration.ofSeconds(1));
         }
       }
+    }
+  }
+
+  @Test
+  void holder_doesNotTrustItsLease_afterItsMachineWasSuspended() {
+    try (World world = new World(1)) {
+      Site site = start(world);
+      var machine = site.machines().get(0);
+      Caller holder = machine.process();
+      assertThat(acquire(world, holder)).isTrue();
+
+      holder.process().pause();
+      machine.clock().standStill(true);
+      world.runFor(Duration.ofSeconds(40));
+
+      assertThat(acquire(world, site.machines().get(1).process())).isTrue();
+      assertThat(leaseOf(holder).checkLease()).isFalse();
     }
   }
 

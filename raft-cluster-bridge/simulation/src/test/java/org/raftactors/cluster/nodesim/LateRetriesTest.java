@@ -98,4 +98,21 @@ class LateRetriesTest {
         .ask(cluster.node(1), any -> client.proposeOnce(key, command, RequestId.of("id", "write")))
         .resultOrThrow();
   }
+
+  @Test
+  void explain_warns_beforeTheIdsOutgrowTheDisk() {
+    try (RecordingNode node = new RecordingNode(1, Map.of(IdLifetime.SETTING, "30d"))) {
+      for (int id = 0; id < 200; id++) {
+        node.propose("alice", "note" + id).resultOrThrow();
+      }
+      pass(node.cluster, Duration.ofMinutes(5));
+      assertThat(node.cluster.findings("ids-outgrow-disk")).isEmpty();
+
+      node.machine.room().ofTheStore().setFreeSpace(2L << 30);
+      node.cluster.pass(15);
+
+      assertThat(node.cluster.findings("ids-outgrow-disk")).hasSize(1);
+      assertThat(node.cluster.findings("disk-full")).isEmpty();
+    }
+  }
 }

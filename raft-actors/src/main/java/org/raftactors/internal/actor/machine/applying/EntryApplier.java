@@ -30,6 +30,7 @@ import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.apply.HostedState;
 import org.raftactors.internal.commands.apply.RecordedStep;
 import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.IdGrowth;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
 
@@ -95,6 +96,11 @@ public abstract class EntryApplier<C, R, X extends Exception> {
 
   /** Tells a replica that an entry with a record has been applied. */
   void recorded(LogEntry entry, boolean isVoid) {}
+
+  /** Returns the forecast of a running replica's node, and otherwise null. */
+  @Nullable IdGrowth idGrowth() {
+    return null;
+  }
 
   /** Returns the failure of a state machine that has no rows to write a record to. */
   protected abstract RuntimeException cannotRedo(String problem);
@@ -166,7 +172,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
               + " has a recorded outcome, which needs a factory of StateStore. A wrapper of that"
               + " factory must pass the ReplicaContext on unchanged");
     }
-    Redo redo = new Redo(recorder, Objects.requireNonNull(posts.get()), at);
+    Redo redo = new Redo(recorder, Objects.requireNonNull(posts.get()), at, idGrowth());
     Applied<R> answer;
     at.beginRecord(record.placeInRound());
     try {
@@ -180,7 +186,8 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   }
 
   /** Writes the changes of a record to the rows. */
-  private record Redo(Recorder recorder, Post post, EntryContext at) implements RecordedStep.Rows {
+  private record Redo(Recorder recorder, Post post, EntryContext at, @Nullable IdGrowth growth)
+      implements RecordedStep.Rows {
     @Override
     public boolean admits(Body delivery) {
       return post.admits(at, Objects.requireNonNull(delivery.packet()));
@@ -199,6 +206,13 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     @Override
     public void changeIds(Consumer<IdRows> change) {
       recorder.changeIds(at, change);
+    }
+
+    @Override
+    public void storedId(long resultBytes, long oldestMillis) {
+      if (growth != null) {
+        growth.stored(at.entryMillis(), resultBytes, oldestMillis);
+      }
     }
   }
 

@@ -28,6 +28,8 @@ import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.apply.HostedProgress;
 import org.raftactors.internal.commands.apply.HostedState;
 import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.IdGrowth;
+import org.raftactors.internal.commands.post.IdLifetime;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
@@ -66,6 +68,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   public final Codecs<C, ?, R> codecs;
   public final DeliveryPace pace;
   public final RandomGenerator secureRandom;
+  private final IdGrowth idGrowth;
   private final Tracing tracing;
   private final Tenancy tenancy;
   private final ReplicaLookup lookup;
@@ -96,6 +99,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.lookup = start.blueprint().environment().lookup();
     this.label = start.blueprint().label();
     this.tracing = Tracing.get(system);
+    this.idGrowth = IdLifetime.get(system).growth();
     this.tenancy = start.tenancy();
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
@@ -108,6 +112,11 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.memory = start.tenancy().resultMemory();
     this.rows = TableBudget.get(system).join();
     publish();
+  }
+
+  @Override
+  IdGrowth idGrowth() {
+    return idGrowth;
   }
 
   /** Tells whether the cluster has the format level of a feature. */

@@ -152,6 +152,16 @@ final class Claims {
     refute(
         "ids-expire-early",
         (claims, finding) -> !claims.site.world().counters().containsKey(Recording.SHORT_IDS));
+    refute(
+        "ids-outgrow-disk",
+        (claims, of) ->
+            claims.isAbout(
+                of,
+                at ->
+                    !at.state().isUsed()
+                        || (claims.isWell(at)
+                            && at.room().ofTheStore().getUsableSpace()
+                                > of.figures().get("neededBytes"))));
     refute("preferred-zone-unknown", Claims::hasTheZone);
 
     PlanClaims.CODES.forEach(code -> refute(code, Claims::fitsNoMap));

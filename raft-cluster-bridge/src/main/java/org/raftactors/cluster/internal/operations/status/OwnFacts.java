@@ -137,8 +137,18 @@ record OwnFacts(
                     Monitor.get(system).backupFailure(),
                     service,
                     Optional.of(ProjectionDelays.get(system).all()),
-                    Optional.of(LastingProblems.get(system).list(only)),
+                    Optional.of(lasting(only)),
                     Optional.of(calls(only))));
+  }
+
+  private List<LastingProblems.Problem> lasting(Optional<PartitionId> only) {
+    var all = new ArrayList<>(LastingProblems.get(system).list(only));
+    Optional.ofNullable(store.get())
+        .map(RocksDbStore::counters)
+        .filter(disk -> disk.diskTotalBytes() > 0)
+        .flatMap(disk -> IdLifetime.get(system).growth().problem(disk.diskFreeBytes()))
+        .ifPresent(all::add);
+    return all;
   }
 
   private CallFacts calls(Optional<PartitionId> only) {

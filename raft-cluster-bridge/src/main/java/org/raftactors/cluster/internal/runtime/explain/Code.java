@@ -227,6 +227,11 @@ enum Code {
    */
   IDS_EXPIRE_EARLY,
   /**
+   * If request ids keep arriving at the rate of the last five minutes, they can outgrow the node's
+   * disk before the first of them expire.
+   */
+  IDS_OUTGROW_DISK,
+  /**
    * A setting of the node is probably a slip: a very short time, a tiny reserve, a place for
    * backups that overlaps with another place, or a value that does not fit other settings. Or no
    * setting has come from a file that the JVM was told to read.
