@@ -52,7 +52,7 @@ final class Claims {
 
   static {
     // No schedule has the causes of these findings.
-    refute("certificate connection-refused plain-text older-release", (claims, finding) -> true);
+    refute("certificate connection-refused older-release", (claims, finding) -> true);
     refute("timers-unreadable outbox-on-disk", (claims, finding) -> true);
     refute("own-pekko-cluster client-has-node-role backups-fail", (claims, finding) -> true);
 

@@ -341,7 +341,7 @@ record OwnFacts(
     return new NodeFacts.Tls(
         status.certificateExpiry().map(expiry -> Duration.between(now, expiry).toMillis()),
         status.problems(),
-        status.undeclaredPlainText(),
+        List.of(),
         status.refusals().stream()
             .filter(
                 each ->

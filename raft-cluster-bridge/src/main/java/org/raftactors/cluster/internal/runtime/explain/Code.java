@@ -381,11 +381,6 @@ enum Code {
    * wrong. The finding says when the clocks will have caught up.
    */
   LOG_TIME_AHEAD,
-  /**
-   * The node listens without TLS on an address other than loopback, and its settings do not
-   * explicitly allow that.
-   */
-  PLAIN_TEXT,
   /** The node runs an older release, and reports only the roles and indexes of its replicas. */
   OLDER_RELEASE,
   /** A node of a later release reports a problem for which the asked node has no code. */

@@ -238,10 +238,6 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       warning(Code.CONNECTION_REFUSED, "saw a connection refused " + refusal)
           .report(remedyOfRefusal(refusal));
     }
-    if (!tls.plainText().isEmpty()) {
-      warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))
-          .report("Switch TLS on, or declare plain text in raft-actors.security.");
-    }
   }
 
   private static String remedyOfRefusal(String refusal) {

@@ -432,14 +432,11 @@ class DiagnosisTest {
     n1.tls =
         new NodeFacts.Tls(
             Optional.of(1_000L), List.of("expires soon"), List.of(), List.of("(expired): n2"));
-    n2.tls = new NodeFacts.Tls(Optional.of(-1L), List.of("expired"), List.of("HTTP"), List.of());
+    n2.tls = new NodeFacts.Tls(Optional.of(-1L), List.of("expired"), List.of(), List.of());
 
     assertThat(found())
         .containsExactly(
-            "CRITICAL certificate n2",
-            "WARNING certificate n1",
-            "WARNING connection-refused n1",
-            "WARNING plain-text n2");
+            "CRITICAL certificate n2", "WARNING certificate n1", "WARNING connection-refused n1");
   }
 
   @Test
