@@ -3,10 +3,8 @@ package org.raftactors.internal.commands.post;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,7 +50,6 @@ public final class Posts implements Extension {
   final Semaphore sweeps = new Semaphore(4);
 
   private final Forwarding forwarding;
-  private final Set<String> outboxFields = new ConcurrentSkipListSet<>();
   private final AtomicLong misfitPairs = new AtomicLong();
   private final AtomicBoolean unaudited = new AtomicBoolean();
   private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
@@ -147,11 +144,6 @@ public final class Posts implements Extension {
   /** Returns whether the node has yet to finish the audit that follows a restore or a recovery. */
   public AtomicBoolean unaudited() {
     return unaudited;
-  }
-
-  /** Returns the names of the fields in which a state machine on disk keeps an outbox. */
-  public Set<String> outboxFields() {
-    return outboxFields;
   }
 
   public Forwarding forwarding() {

@@ -53,7 +53,7 @@ final class Claims {
   static {
     // No schedule has the causes of these findings.
     refute("certificate connection-refused older-release", (claims, finding) -> true);
-    refute("timers-unreadable outbox-on-disk", (claims, finding) -> true);
+    refute("timers-unreadable", (claims, finding) -> true);
     refute("own-pekko-cluster client-has-node-role backups-fail", (claims, finding) -> true);
 
     refute("host-unresolved second-journal of-later-release", (claims, finding) -> true);

@@ -207,7 +207,7 @@ record OwnFacts(
         backlog.stalledPairs(),
         posts.misfitPairs().get(),
         posts.unaudited().get(),
-        List.copyOf(posts.outboxFields()),
+        List.of(),
         Optional.of(posts.forwarding().busy()),
         posts.scheduledDelayMillis(now),
         Optional.of(posts.latePairs(now)),

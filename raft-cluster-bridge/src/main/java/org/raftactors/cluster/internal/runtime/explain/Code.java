@@ -98,11 +98,6 @@ enum Code {
    */
   TABLES_FULL,
   /**
-   * A `DiskMachine` keeps an `Outbox` in a field. No snapshot includes that outbox, so a restart
-   * loses its messages.
-   */
-  OUTBOX_ON_DISK,
-  /**
    * A member of the Pekko cluster has the role {@code raft-node}, but is not a node of this
    * replicated journal. It probably keeps a second journal.
    */

@@ -34,16 +34,6 @@ record MessageRules(NodeId node, Findings findings) {
   }
 
   void apply(NodeFacts.Messages facts) {
-    for (String field : facts.outboxFields()) {
-      findings
-          .of(
-              Severity.CRITICAL,
-              Code.OUTBOX_ON_DISK,
-              "A DiskMachine has an Outbox in the field "
-                  + field
-                  + ", whose messages a restart loses")
-          .report("Remove the outbox and its relay, and send commands with Rows.send.");
-    }
     if (facts.misfitPairs() > 0) {
       findings
           .of(

@@ -73,7 +73,7 @@ public record NodeFacts(
    * @param oldestMillis the time for which the oldest message has waited
    * @param misfitPairs pairs of any partition whose numbers do not fit, by the node's audit
    * @param unaudited true until the node has audited all pairs after a restore or a recovery
-   * @param outboxFields the fields of state machines on disk that hold an outbox
+   * @param outboxFields always empty, but release 0.8.0 demands it
    * @param forwarding has keys, which no finding may show; release 0.4.0 leaves it out
    * @param scheduledDelayMillis the time for which the oldest due command has waited to be sent
    * @param late some pairs whose messages or scheduled commands are late; empty before 0.6.0
