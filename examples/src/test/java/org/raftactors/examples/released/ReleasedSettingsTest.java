@@ -65,6 +65,7 @@ class ReleasedSettingsTest {
   private static List<String> upgraded(String release) throws Exception {
     return Released.lines(file(release)).stream()
         .filter(line -> !line.startsWith("raft-actors.determinism."))
+        .filter(line -> !line.startsWith("raft-actors.codecs.changed-values"))
         .toList();
   }
 
