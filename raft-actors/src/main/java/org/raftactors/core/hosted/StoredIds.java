@@ -54,10 +54,7 @@ public final class StoredIds {
     return dropped;
   }
 
-  /**
-   * Returns the answer to a repeated request, or null if no section has its id. A {@linkplain
-   * Fingerprints#RESERVED reservation} always counts as repeated, so that its renewal stores it.
-   */
+  /** Returns the answer to a repeated request, or null if no section has its id. */
   public @Nullable Outcome find(Envelope request) {
     Once once = (Once) request.entry();
     Outcome found = null;
@@ -72,9 +69,7 @@ public final class StoredIds {
         found = stored == once.fingerprint() ? found : Fingerprints.mismatch(stored);
       }
     }
-    boolean reserves =
-        once.fingerprint() == Fingerprints.RESERVED && once.body().isEmpty() && request.renews();
-    return found == null && reserves ? Outcome.of(Outcome.Kind.DONE) : found;
+    return found;
   }
 
   /** {@link Envelope#NO_OWNER} matches every owner, as it does on the heap. */
@@ -103,6 +98,11 @@ public final class StoredIds {
     sections.keep(section, 0, ttlMillis);
     write(rows, slot, request, log, outcome);
     return slot;
+  }
+
+  /** Tells whether a request asks to {@linkplain Fingerprints#RESERVED reserve} its id. */
+  public static boolean reserves(Envelope request) {
+    return ((Once) request.entry()).fingerprint() == Fingerprints.RESERVED && request.renews();
   }
 
   /** Answers a request whose id is kept. A renewal without commands has no use for the result. */

@@ -252,6 +252,9 @@ public final class Evaluation<C, R> {
       boolean renews = request.read.renews() && first.kind() != Outcome.Kind.MISMATCH;
       int slot = renews ? ids.keep(request.read, first) : Recorded.NO_ID;
       return record(request, new Verdict.Answered(first), slot);
+    } else if (request.body().isEmpty() && StoredIds.reserves(request.read) && recorder.records()) {
+      Outcome reserved = Outcome.of(Outcome.Kind.DONE);
+      return record(request, new Verdict.Answered(reserved), ids.keep(request.read, reserved));
     } else if (request.body().isEmpty()) {
       return answer(request, Outcome.Kind.ABSENT);
     } else if (!recorder.records()) {
