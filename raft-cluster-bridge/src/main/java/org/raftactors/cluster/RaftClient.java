@@ -666,6 +666,17 @@ public final class RaftClient<C, Q, R> {
     return host.restoredCluster();
   }
 
+  /**
+   * Tells whether a cluster that this one has replaced may have run at a time. Ask after an answer.
+   *
+   * @param millis a time of the wall clock
+   * @return false also if neither a restore nor a recovery has made the cluster
+   */
+  @InternalApi
+  public boolean mayHaveBegunAfter(long millis) {
+    return plain().logs(false).hold().mayHaveBegunAfter(millis);
+  }
+
   ActorSystem<?> system() {
     return system;
   }

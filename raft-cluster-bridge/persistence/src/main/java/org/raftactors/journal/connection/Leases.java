@@ -24,7 +24,6 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
-import org.raftactors.cluster.ClusterAge;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
@@ -218,7 +217,7 @@ public final class Leases implements Extension, LeasePort {
       long oldest = ProcessEnvironment.of(system).currentTimeMillis() - acquire.millis();
       if (committed.result() instanceof LeaseAnswer.Granted
           && knownFor < TimeUnit.MILLISECONDS.toNanos(acquire.millis())
-          && ClusterAge.mayHaveBegunAfter(client(), oldest)) {
+          && client().mayHaveBegunAfter(oldest)) {
         throw new LeaseException(
             "the cluster comes from a restore or a recovery, and waits one heartbeat-timeout for"
                 + " the leases of the old cluster to end. Try again");
