@@ -174,10 +174,20 @@ public final class SettingNames {
               SettingsReader.noSetting(path, Set.of(name), known.keySet())
                   + SettingValues.placeOf(value));
         }
-      } else if (value instanceof ConfigObject section && documented instanceof ConfigObject same) {
+      } else if (value instanceof ConfigObject section
+          && documented instanceof ConfigObject same
+          && !hasOwnExecutor(section, same)) {
         compare(path + "." + name, section, withSettingsOfPekko(name, same));
       }
     }
+  }
+
+  /** An executor that the application has written reads settings of its own. */
+  private static boolean hasOwnExecutor(ConfigObject section, ConfigObject known) {
+    ConfigValue executor = section.get("executor");
+    return executor != null
+        && !executor.equals(known.get("executor"))
+        && executor.unwrapped().toString().contains(".");
   }
 
   /** Adds the settings that Pekko reads in the section of a plugin or a dispatcher. */

@@ -69,6 +69,7 @@ class SettingNamesTest {
         "raft-actors.second-store { directory = /data }, my.store = raft-actors.second-store",
         "raft-actors { mine.blocking.throughput = 1 }, my.dispatcher = raft-actors.mine.blocking",
         "raft-actors.old = null",
+        "raft-actors.snapshots.blocking-dispatcher { executor = my.Threads, lanes = 2 }",
         "my.raft-actors.tails.memory = 1 MiB, raft-actors = ${my.raft-actors}",
         "raft-actor.of-mine = 1, reactors.tails.a = 1, my.raft-actors.tails.a = 1"
       })
