@@ -218,12 +218,13 @@ final class LogClock {
     if (reading == null) {
       return replica.equals(self) ? ofThisMachine : Long.MIN_VALUE;
     }
-    boolean isRecent = now - reading.heardAt < WORD_LASTS;
-    if (isRecent && Boolean.TRUE.equals(reading.hasLeapt)) {
+    long silence = now - reading.heardAt;
+    if (silence < WORD_LASTS && Boolean.TRUE.equals(reading.hasLeapt)) {
       return Long.MAX_VALUE;
     }
+    // A voter that has fallen silent after its vote must not confirm a wrong clock here for long.
     boolean isUntold =
-        (isRecent && reading.hasLeapt == null)
+        (silence < OLD_ANSWERS && reading.hasLeapt == null)
             || (hasLeapt() && reading.heardAt - ownLeapSince < OLD_ANSWERS);
     return isUntold ? Math.max(reading.zeroMillis, ofThisMachine) : reading.zeroMillis;
   }

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.raftactors.codec.CodecException;
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.fixtures.Layers;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -60,12 +62,15 @@ class ArchitectureTest {
                       "org.raftactors.internal.network.link..",
                       "org.raftactors.persistence.rocksdb.internal..",
                       "org.rocksdb..")
-                  // Clients share the check of values with leaders, and nodes know the store's
-                  // files.
+                  // Clients share the check of values with leaders. Nodes know the store's files,
+                  // compare their applications' codecs, and mark the map's state machine as
+                  // timeless.
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
                               OwnFiles.class,
+                              Timeless.class,
+                              KeyedCodec.class,
                               ValueCheck.class,
                               CodecException.class,
                               CodecCalls.class,

@@ -183,7 +183,7 @@ class LimitsPageTest {
       | Value, or both values of a compare-and-set together | 2 MiB (`kv.max-value-bytes`) | 413 |
       | Request target | 8 KiB (`max-uri-length`) | 413 |
       | Headers | {LimitedHeaders#MAX_FIELDS} fields and {KvServer#MAX_HEADERS_BYTES bytes} | 431 |
-      | `Idempotency-Key` | {IdempotencyKey#MAX_LENGTH} characters | 400 |
+      | `Idempotency-Key` | {kv/IdempotencyKey#MAX_LENGTH} characters | 400 |
       | Body of `add` | {AddRequest#MAX_BYTES bytes} | 413 |
       | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each 192 KiB of heap, and half of the file descriptors | The connection that has been unused for longest is closed, after at least 1 s. Until then, further clients wait. |
       | Time for each MiB of a body | {kv.body-timeout} (`kv.body-timeout`) | 400, or 503 if the body is one of several above 4 KiB |

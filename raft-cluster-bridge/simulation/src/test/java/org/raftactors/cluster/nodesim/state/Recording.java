@@ -12,6 +12,7 @@ import org.raftactors.cluster.nodesim.clients.MassStall;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.internal.commands.post.IdLifetime;
 import org.raftactors.testkit.actors.Randoms;
 
 /**
@@ -106,6 +107,6 @@ public final class Recording {
   }
 
   public static Duration lifeOfIds(Map<String, Object> settings) {
-    return NodeConfiguration.with(settings).getDuration(LIFE_OF_IDS);
+    return IdLifetime.inRows(NodeConfiguration.with(settings));
   }
 }
