@@ -20,6 +20,14 @@ final class CopiedSettings extends ClassLoader implements AutoCloseable {
 
   private static final String REFERENCE = "reference";
 
+  /** The changelog tells users to delete these settings. */
+  private static final String UPGRADE_STEPS =
+      """
+      raft-actors.background-work.enabled = null
+      raft-actors.codecs.changed-values = null
+      raft-actors.determinism = null
+      """;
+
   private final Path copies;
 
   CopiedSettings(String release, Path copies) throws IOException {
@@ -32,6 +40,7 @@ final class CopiedSettings extends ClassLoader implements AutoCloseable {
     for (Path file : filesIn(copies.resolve(REFERENCE))) {
       defaults.append(Files.readString(file)).append('\n');
     }
+    defaults.append(UPGRADE_STEPS);
     Files.writeString(
         copies.resolve("application.conf"), defaults + "include classpath(\"raft-node.conf\")\n");
     Path journal = copies.resolve("raft-persistence.conf");

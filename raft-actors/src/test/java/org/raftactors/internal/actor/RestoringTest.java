@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -248,32 +250,40 @@ class RestoringTest {
 
   /** Keeps its state across restarts, as one with a database of its own would. */
   private static final class Kept extends Ledger {
-    private long durable;
-    private boolean saved;
+    private final List<String> database;
+    private final AtomicLong durable;
+    private boolean saved = true;
+
+    Kept(List<String> database, AtomicLong durable) {
+      this.database = database;
+      this.durable = durable;
+    }
 
     @Override
     public synchronized String apply(ApplyContext context, String command) {
       saved = false;
+      database.add(command);
       return super.apply(context, command);
     }
 
     @Override
     public synchronized void endBatch(long index) {
       saved = true;
-      durable = index;
+      durable.set(index);
     }
 
     @Override
     public synchronized long durableIndex() {
-      assertThat(saved || durable == 0).isTrue();
-      return durable;
+      assertThat(saved).isTrue();
+      return durable.get();
     }
   }
 
   @Test
   void persistentStateMachine_continuesAtItsIndex() {
-    Kept kept = new Kept();
-    TestPartition partition = new TestPartition(kit, 1, "", () -> kept);
+    List<String> database = new CopyOnWriteArrayList<>();
+    AtomicLong durable = new AtomicLong();
+    TestPartition partition = new TestPartition(kit, 1, "", () -> new Kept(database, durable));
     partition.start(ONE);
     partition.commit("a");
     partition.commit("b");
@@ -282,8 +292,7 @@ class RestoringTest {
 
     partition.commit("c");
 
-    // The ledger throws at an index that it has seen.
-    assertThat(kept.applied()).containsExactly("a", "b", "c");
+    assertThat(database).containsExactly("a", "b", "c");
     assertThat(partition.describe(ONE).state()).isEqualTo(State.RUNNING);
     partition.stopAll();
   }

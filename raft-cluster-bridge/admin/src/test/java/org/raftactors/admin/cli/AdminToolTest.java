@@ -166,7 +166,7 @@ class AdminToolTest {
     String dataDir = directory.resolve("n1").toString();
     assertThat(admin("restore", "--from", file, "--data-dir", dataDir)).as(err()).isZero();
     assertThat(Path.of(dataDir, "restored", "backup")).exists();
-    Files.createDirectories(Path.of(dataDir).resolve("something"));
+    Files.createFile(Path.of(dataDir).resolve("000001.sst"));
     assertThat(admin("restore", "--from", file, "--data-dir", dataDir)).isEqualTo(1);
     assertThat(err()).contains(dataDir, "empty directories only");
 
