@@ -36,7 +36,10 @@ final class LostSettings {
     this.config = config;
   }
 
-  /** Returns warnings about misplaced settings, and refuses a file whose line ends hide some. */
+  /**
+   * Returns warnings about settings in a section of the application, which may be meant for another
+   * actor system. Refuses settings in quotes or below {@code pekko}, and line ends that hide some.
+   */
   static Set<String> in(Config config) {
     LostSettings lost = new LostSettings(config);
     lost.search(new ArrayList<>(), config.root());
@@ -71,9 +74,13 @@ final class LostSettings {
     }
     String meant = ConfigUtil.joinPath(path.substring(start + 1).split("\\.", -1));
     if (config.hasPath(meant) && !config.getValue(meant).equals(value)) {
-      problems.add(
+      String problem =
           "%s does not set %s, which must stand outside other sections and without quotes%s"
-              .formatted(ConfigUtil.joinPath(keys), meant, SettingValues.placeOf(value)));
+              .formatted(ConfigUtil.joinPath(keys), meant, SettingValues.placeOf(value));
+      if (start == 0 || keys.get(0).equals("pekko")) {
+        throw new IllegalArgumentException(problem);
+      }
+      problems.add(problem);
     }
   }
 

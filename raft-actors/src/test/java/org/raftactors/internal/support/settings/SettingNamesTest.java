@@ -85,8 +85,14 @@ class SettingNamesTest {
         "\"raft-actors.tails.memory\" = 1 MiB",
         "\"raft-actors.tails\" { memory = 1 MiB }"
       })
-  void misplacedSetting_isReported(String text) {
-    assertThat(SettingNames.check(with(text)))
+  void misplacedSetting_isRefused(String text) {
+    assertThatThrownBy(() -> SettingNames.check(with(text)))
+        .hasMessageContaining("does not set raft-actors.tails.memory");
+  }
+
+  @Test
+  void settingInASectionOfTheApplication_isOnlyReported() {
+    assertThat(SettingNames.check(with("second-node.raft-actors.tails.memory = 1 MiB")))
         .singleElement()
         .asString()
         .contains("does not set raft-actors.tails.memory");
