@@ -432,12 +432,12 @@ public final class RejectCause {
           RejectReason.TOO_LARGE,
           "The request has another key than Codecs.withKeys names, or neither names a key.");
 
-  /** The state machine has refused the request with a {@link KeyNotOwnedException}. */
+  /** The request has touched a second key, or has thrown a {@link KeyNotOwnedException}. */
   public static final RejectCause KEY_NOT_OWNED =
       lasting(
           "key-not-owned",
           RejectReason.TOO_LARGE,
-          "The request touches a key that its partition does not own, and had no effect.");
+          "The request touches another key than its own, and had no effect.");
 
   /** The client's codec or key function has thrown an exception at a message. */
   public static final RejectCause NOT_ENCODED =

@@ -192,7 +192,7 @@ public final class Standby {
    * cluster. Later calls restore the same backup. After a failure, the node refuses to begin empty,
    * as it does after a failed restore.
    *
-   * @param storeDirectory of the node; must be empty, or not exist
+   * @param storeDirectory of the node; must hold no data of a node, and need not exist
    * @return the contents of the backup, whose id the other machines are promoted with
    * @throws IOException if there is no good copy, or it cannot be restored there; the standby is
    *     then as before
@@ -222,7 +222,7 @@ public final class Standby {
   /**
    * Does the same with a certain backup. All nodes of the new cluster need the same one.
    *
-   * @param storeDirectory of the node; must be empty, or not exist
+   * @param storeDirectory of the node; must hold no data of a node, and need not exist
    * @param backupId the id of the backup, of which the first 16 digits count
    * @return the contents of the backup
    * @throws IOException if there is no good copy of it, or it cannot be restored there; the standby

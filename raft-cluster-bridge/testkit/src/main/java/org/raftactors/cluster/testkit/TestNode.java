@@ -50,7 +50,7 @@ final class TestNode {
             cluster-exiting-done.timeout = 500ms
           }
           raft-actors.node { partitions = 2, hello-interval = 100ms, founding-delay = 0s }
-          # Or every node warns if the application has Cluster Sharding on its class path.
+          # Or no node starts if the application has Cluster Sharding on its class path.
           raft-actors.node.form-cluster = on
           raft-actors.node.client.deadline = 30s
           raft-actors.leader-balancing.enabled = off
