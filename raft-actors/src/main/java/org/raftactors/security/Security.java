@@ -177,7 +177,6 @@ public final class Security implements Extension {
     return new SecurityStatus(
         tls().map(NodeTls::expiry),
         List.copyOf(problems),
-        List.of(),
         refusals.newestFirst(),
         refusals.counts());
   }

@@ -12,14 +12,12 @@ import java.util.Optional;
  *     comes first; empty without TLS
  * @param problems a sentence each: the certificate is invalid or soon will be, new files are not
  *     taken
- * @param undeclaredPlainText always empty, because such a listener is refused
  * @param refusals the last 32 kinds, newest first
  * @param refusalCounts since the start, for every reason
  */
 public record SecurityStatus(
     Optional<Instant> certificateExpiry,
     List<String> problems,
-    List<String> undeclaredPlainText,
     List<Refusal> refusals,
     Map<String, Long> refusalCounts) {
 

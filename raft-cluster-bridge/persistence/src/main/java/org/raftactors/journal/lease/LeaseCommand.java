@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.raftactors.Codec;
-import org.raftactors.cluster.IdempotentCommand;
 import org.raftactors.journal.machine.In;
 import org.raftactors.journal.machine.Out;
 
@@ -21,7 +20,7 @@ import org.raftactors.journal.machine.Out;
  * 2 release  name of the lease, holder's id, number of the attempt
  * </pre>
  */
-public sealed interface LeaseCommand extends IdempotentCommand {
+public sealed interface LeaseCommand {
 
   /** The most grants that one renewal names. */
   int MOST_GRANTS = 1000;

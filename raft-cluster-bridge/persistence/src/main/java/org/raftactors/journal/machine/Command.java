@@ -5,7 +5,6 @@ import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
 import org.raftactors.cluster.BackgroundRequest;
-import org.raftactors.cluster.IdempotentCommand;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
 
@@ -17,7 +16,7 @@ import org.raftactors.internal.support.format.Feature;
  * <p>Its bytes are the version, the number of its kind, and the components of its record in their
  * order, as {@link Out} writes them.
  */
-public sealed interface Command extends IdempotentCommand {
+public sealed interface Command {
 
   /** The format level that the cluster must have before a command of kind 8 to 12 is sent. */
   int LEVEL_OF_SWEEPS = Feature.JOURNAL_SWEEPS.level();

@@ -54,7 +54,7 @@ final class Claims {
     // No schedule has the causes of these findings.
     refute("certificate connection-refused older-release", (claims, finding) -> true);
     refute("timers-unreadable", (claims, finding) -> true);
-    refute("own-pekko-cluster client-has-node-role backups-fail", (claims, finding) -> true);
+    refute("client-has-node-role backups-fail", (claims, finding) -> true);
 
     refute("host-unresolved second-journal of-later-release", (claims, finding) -> true);
     refute("pekko-member-stuck", (claims, finding) -> !claims.hasTwoMembersAtOneAddress());

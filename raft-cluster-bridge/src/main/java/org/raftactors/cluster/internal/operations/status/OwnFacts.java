@@ -43,7 +43,6 @@ import org.raftactors.cluster.internal.support.disk.NodeCondition;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
-import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
@@ -161,7 +160,7 @@ record OwnFacts(
 
   private NodeFacts.Formation formation() {
     return new NodeFacts.Formation(
-        HostCluster.signsOfAnotherCluster(system.settings().config()),
+        List.of(),
         state.apart(),
         state.clientWithNodeRole().filter(this::isMember).map(it -> it.address().hostPort()));
   }

@@ -351,11 +351,6 @@ enum Code {
    */
   PEKKO_MEMBER_STUCK,
   /**
-   * The nodes form a Pekko cluster of their own, although the settings suggest that the application
-   * forms a Pekko cluster, too.
-   */
-  OWN_PEKKO_CLUSTER,
-  /**
    * A client without a replica has the role {@code raft-node}, so the split brain resolver counts
    * it as a node, and may keep the wrong side of a network cut.
    */

@@ -274,13 +274,6 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + " If both are equally large, choose either. A partition with one or two voters"
                   + " pauses while a voter restarts.");
     }
-    if (!formation.signs().isEmpty()) {
-      warning(
-              Code.OWN_PEKKO_CLUSTER,
-              "forms a Pekko cluster with the other nodes and ignores a later join, although "
-                  + Words.all(formation.signs()))
-          .report(HostCluster.REMEDY);
-    }
     if (formation.clientWithNodeRole().isPresent()) {
       String text = "The client " + formation.clientWithNodeRole().get() + HostCluster.WRONG_ROLE;
       findings.warning(Code.CLIENT_HAS_NODE_ROLE, text).report(HostCluster.REMOVE_ROLE);

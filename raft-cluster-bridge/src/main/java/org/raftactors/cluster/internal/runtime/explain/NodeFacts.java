@@ -116,7 +116,7 @@ public record NodeFacts(
   /**
    * The node's place in its Pekko cluster.
    *
-   * @param signs suggest that the application has another Pekko cluster than the nodes form
+   * @param signs always empty, but release 0.8.0 demands it
    * @param apart the nodes that are in another Pekko cluster than this node
    * @param clientWithNodeRole the address of one such member; empty from releases before 0.6.0
    */

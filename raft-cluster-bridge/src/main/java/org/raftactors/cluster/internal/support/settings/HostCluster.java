@@ -25,12 +25,6 @@ public final class HostCluster {
   /** The role by which a split brain resolver tells the guests from the other members. */
   public static final String ROLE = "raft-node";
 
-  /** The advice for a node that may form a Pekko cluster beside that of the application. */
-  public static final String REMEDY =
-      "If the application forms a Pekko cluster, include raft-guest.conf instead of raft-node.conf."
-          + " If the nodes are meant to form it, set raft-actors.node.form-cluster = on in your own"
-          + " configuration.";
-
   /** What is wrong with a client that has the role of a node, as the end of a sentence. */
   public static final String WRONG_ROLE =
       " has the role raft-node, so the split brain resolver counts it as a node";
@@ -90,11 +84,11 @@ public final class HostCluster {
 
   /**
    * Lists the signs that the application has a Pekko cluster of its own, although the nodes form
-   * one. Pekko ignores a later join, so the application would then run in two Pekko clusters.
+   * one.
    *
    * @return nothing for a guest, or if the application itself has switched the forming on
    */
-  public static List<String> signsOfAnotherCluster(Config config) {
+  private static List<String> signsOfAnotherCluster(Config config) {
     String source = config.getValue(NodeSettings.PATH + "." + FORM).origin().resource();
     List<String> signs = new ArrayList<>();
     if (!isFormedByNodes(config) || !"reference.conf".equals(source)) {
