@@ -32,7 +32,8 @@ public final class OneKey implements DiskState {
   /**
    * Limits a state to one request.
    *
-   * @param key of the request. If it is empty, the request has the first key that it uses
+   * @param key of the request. If it is empty, the request has the first key that it uses and has
+   *     neither listed nor confirmed
    * @param alone true to answer {@link #owns} as if the key were alone in its partition
    */
   public OneKey(DiskState state, Optional<String> key, boolean alone) {
@@ -71,7 +72,7 @@ public final class OneKey implements DiskState {
 
   private boolean allows(String key) {
     Objects.requireNonNull(key, "key");
-    own = own == null ? key : own;
+    own = own == null && !further.contains(key) ? key : own;
     return key.equals(own) || further.contains(key);
   }
 
@@ -88,7 +89,7 @@ public final class OneKey implements DiskState {
   public boolean owns(String key) {
     if (!state.owns(key)) {
       return false;
-    } else if (!allows(key) && !alone) {
+    } else if (!alone) {
       further.add(key);
     }
     return allows(key);
