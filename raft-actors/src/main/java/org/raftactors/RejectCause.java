@@ -348,7 +348,8 @@ public final class RejectCause {
           "clock-leapt",
           RejectReason.UNAVAILABLE,
           "The clocks of most voters have leapt forward, or their machines were suspended, so a"
-              + " deadline could come early. Retry after 65 s, or set wrong clocks right.");
+              + " deadline could come early. Retry after 65 s, or set wrong clocks right."
+              + " After a leap of more than a week, restart a partition's only voter.");
 
   /**
    * The partition is being split, merged or removed, or the client's node has not yet learned the
