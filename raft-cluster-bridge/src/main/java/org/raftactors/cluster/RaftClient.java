@@ -677,6 +677,16 @@ public final class RaftClient<C, Q, R> {
     return plain().logs(false).hold().mayHaveBegunAfter(millis);
   }
 
+  /**
+   * Tells whether the cluster {@linkplain RaftCluster#isHeld is held}.
+   *
+   * @return false also while the client does not know its cluster
+   */
+  @InternalApi
+  public boolean isHeld() {
+    return plain().logs(false).hold().holdsWork();
+  }
+
   ActorSystem<?> system() {
     return system;
   }

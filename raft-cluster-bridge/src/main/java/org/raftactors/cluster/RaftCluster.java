@@ -480,7 +480,8 @@ public final class RaftCluster {
   /**
    * Tells whether the cluster is <i>held</i>. A restored or recovered cluster touches nothing
    * outside itself until {@link #resume}: it runs no calls, {@link RaftProjection}s or leader work,
-   * and writes neither a log archive nor periodic backups. It serves reads and writes.
+   * and writes neither a log archive nor periodic backups. The live queries of the replicated
+   * journal wait. It serves reads and writes.
    *
    * @return true if this node knows its cluster, and has not learnt of the end of its hold
    */

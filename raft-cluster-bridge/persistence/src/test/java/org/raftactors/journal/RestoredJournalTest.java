@@ -80,6 +80,9 @@ class RestoredJournalTest {
       assertThat(tagged(one.system(1), Offset.noOffset())).isEqualTo(first);
       assertThat(Entity.recover(client, "cart|0")).containsExactly("snapshot");
       write(client, "second");
+      assertThat(tagged(client, between)).hasSize(20);
+      assertThat(live.toCompletableFuture()).as("a live query of a held cluster").isNotDone();
+      await(one.node(1).cluster().resume());
       assertThat(await(live)).extracting(EventEnvelope::event).containsOnly("second");
       assertThat(acquire(client)).isGreaterThan(grant);
     }

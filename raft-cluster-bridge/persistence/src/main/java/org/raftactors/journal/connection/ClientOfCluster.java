@@ -127,6 +127,11 @@ public final class ClientOfCluster implements JournalCluster {
   }
 
   @Override
+  public boolean isHeld() {
+    return client.isHeld();
+  }
+
+  @Override
   public CompletionStage<Boolean> requestLevel(int level, Duration within) {
     return client.requestLevel(level, within);
   }

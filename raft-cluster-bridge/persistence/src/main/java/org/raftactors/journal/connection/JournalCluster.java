@@ -52,4 +52,9 @@ public interface JournalCluster {
   default boolean knowsRestores() {
     return false;
   }
+
+  /** Tells, once {@link #owners} lists any, whether a restore or a recovery holds the cluster. */
+  default boolean isHeld() {
+    return false;
+  }
 }

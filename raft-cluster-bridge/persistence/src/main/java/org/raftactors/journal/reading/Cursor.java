@@ -69,6 +69,8 @@ public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
 
   abstract long bufferedBytes();
 
+  abstract boolean isLive();
+
   final void regroup(List<Watch> all) {
     List<Watch> owners = all.stream().filter(watch -> watch.slices().intersects(slices)).toList();
     if (isOpen && !owners.equals(watches)) {

@@ -49,6 +49,11 @@ public final class EntityCursor extends Cursor {
   }
 
   @Override
+  boolean isLive() {
+    return isLive;
+  }
+
+  @Override
   void grouped(List<Watch> owners) {
     watch = owners.isEmpty() ? null : owners.get(0);
     if (watch != null && isLive) {

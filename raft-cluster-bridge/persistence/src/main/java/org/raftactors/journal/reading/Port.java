@@ -36,4 +36,7 @@ public interface Port {
 
   /** See {@link JournalCluster#knowsRestores}. */
   boolean knowsRestores();
+
+  /** See {@link JournalCluster#isHeld}. */
+  boolean isHeld();
 }

@@ -23,6 +23,8 @@ import org.raftactors.journal.machine.Slices;
  * pages. Stalled consumers can fill that quarter, so a batch may always have 4 KiB and one further
  * change. A query may also hold one event that is larger than its share, or two such durable
  * states. A process has at most four reads of about 1 MiB in flight for each partition.
+ *
+ * <p>Projections read live queries. So those get no partitions while the cluster is held.
  */
 public final class SharedPoll {
 
@@ -38,6 +40,7 @@ public final class SharedPoll {
   private final Set<Cursor> cursors = new LinkedHashSet<>();
   private List<Owner> owners = List.of();
   private List<Watch> watches = List.of();
+  private boolean isHeld;
   private int buffers;
   private long freeForBatches;
   private long moment;
@@ -85,7 +88,13 @@ public final class SharedPoll {
     followOwners();
     cursors.add(cursor);
     rounds.start();
-    cursor.regroup(watches);
+    regroup(cursor);
+  }
+
+  private void regroup(Cursor cursor) {
+    if (!isHeld || !cursor.isLive()) {
+      cursor.regroup(watches);
+    }
   }
 
   void remove(Cursor cursor) {
@@ -122,15 +131,25 @@ public final class SharedPoll {
     followOwners();
     if (watches.isEmpty()) {
       port.waiting("this process does not know the journal's partitions yet");
+    } else if (isHeld && cursors.stream().anyMatch(Cursor::isLive)) {
+      port.waiting("the cluster comes from a restore or a recovery, and is held until `resume`");
     }
     watches.forEach(Watch::round);
   }
 
   private void followOwners() {
     List<Owner> listed = port.owners();
-    if (listed.equals(owners) || !coversEachSliceOnce(listed)) {
+    boolean wasHeld = isHeld;
+    isHeld = (wasHeld || owners.isEmpty()) && port.isHeld();
+    if (!listed.equals(owners) && coversEachSliceOnce(listed)) {
+      watch(listed);
+    } else if (isHeld == wasHeld) {
       return;
     }
+    List.copyOf(cursors).forEach(this::regroup);
+  }
+
+  private void watch(List<Owner> listed) {
     List<Watch> fresh = new ArrayList<>();
     for (Owner owner : listed) {
       int known = owners.indexOf(owner);
@@ -138,7 +157,6 @@ public final class SharedPoll {
     }
     owners = listed;
     watches = fresh;
-    List.copyOf(cursors).forEach(cursor -> cursor.regroup(fresh));
   }
 
   private static boolean coversEachSliceOnce(List<Owner> listed) {

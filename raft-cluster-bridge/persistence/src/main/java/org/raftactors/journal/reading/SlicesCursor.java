@@ -94,6 +94,7 @@ public final class SlicesCursor extends Cursor {
     }
   }
 
+  @Override
   boolean isLive() {
     return extent == Extent.LIVE;
   }

@@ -156,4 +156,9 @@ final class SystemPort implements Port {
   public boolean knowsRestores() {
     return connection.cluster().knowsRestores();
   }
+
+  @Override
+  public boolean isHeld() {
+    return connection.cluster().isHeld();
+  }
 }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -206,9 +208,10 @@ final class Disasters {
   }
 
   /**
-   * Reads all ids from the new cluster, which nobody has written to yet, and judges them.
+   * Reads all ids from the new cluster, which nobody has written to yet, and judges them. Also
+   * resumes that cluster.
    *
-   * @return false if a read has failed
+   * @return false if a request has failed
    */
   boolean beginAgain(Caller at) {
     Map<History, CompletableFuture<Remains>> reads = new LinkedHashMap<>();
@@ -218,7 +221,9 @@ final class Disasters {
           Hosts.in(at, () -> Remains.read(each, Connection.of(at.system()).requests()::read)));
     }
     var all = CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new));
-    if (!world.runUntil(all::isDone, Duration.ofSeconds(30)) || all.isCompletedExceptionally()) {
+    if (!world.runUntil(all::isDone, Duration.ofSeconds(30))
+        || all.isCompletedExceptionally()
+        || !resume(at)) {
       return false;
     }
     Map<History, Remains> found = new LinkedHashMap<>();
@@ -238,6 +243,13 @@ final class Disasters {
       NodeCall.join(site, null);
     }
     return true;
+  }
+
+  private boolean resume(Caller at) {
+    var change = Hosts.in(at, () -> RaftNode.get(at.system()).cluster().resume());
+    return world.runUntil(change::isDone, Duration.ofSeconds(30))
+        && !change.isCompletedExceptionally()
+        && change.join() instanceof ClusterChange.Accepted;
   }
 
   private boolean losesNothingOf(Caller at, History history) {

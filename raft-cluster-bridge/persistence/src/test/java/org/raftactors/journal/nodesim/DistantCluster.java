@@ -49,4 +49,9 @@ record DistantCluster(Caller at, JournalCluster near) implements JournalCluster 
   public boolean knowsRestores() {
     return near.knowsRestores();
   }
+
+  @Override
+  public boolean isHeld() {
+    return near.isHeld();
+  }
 }

@@ -159,4 +159,9 @@ final class Tap implements JournalCluster, AutoCloseable {
   public boolean knowsRestores() {
     return near.knowsRestores();
   }
+
+  @Override
+  public boolean isHeld() {
+    return near.isHeld();
+  }
 }

@@ -148,4 +148,9 @@ final class ModelProcess implements Port {
   public boolean knowsRestores() {
     return false;
   }
+
+  @Override
+  public boolean isHeld() {
+    return false;
+  }
 }

@@ -23,6 +23,8 @@ public final class FakeCluster implements JournalCluster {
   private final ModelPartitions partitions = new ModelPartitions(4);
   private @Nullable RejectCause rejection;
   private int rejected;
+  private boolean isHeld;
+  private int looksAtTheHold;
   private long eventsRead;
 
   synchronized void change(Consumer<ModelPartitions> change) {
@@ -31,6 +33,20 @@ public final class FakeCluster implements JournalCluster {
 
   synchronized void rejectWith(@Nullable RejectCause cause) {
     rejection = cause;
+  }
+
+  synchronized void hold(boolean on) {
+    isHeld = on;
+  }
+
+  synchronized int looksAtTheHold() {
+    return looksAtTheHold;
+  }
+
+  @Override
+  public synchronized boolean isHeld() {
+    looksAtTheHold++;
+    return isHeld;
   }
 
   synchronized int rejected() {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -147,6 +148,31 @@ class RaftReadJournalTest {
     assertThat(List.of(next(ids), next(ids))).containsExactly(A, B);
     assertThat(get(byId.pull())).as("the query has reached its last number").isEmpty();
     List.of(byTag, bySlices, ids).forEach(SinkQueueWithCancel::cancel);
+  }
+
+  @Test
+  void liveQueries_wait_whileTheClusterIsHeld() throws Exception {
+    cluster.hold(true);
+    append(A, 1, "a1", "red");
+    put(B, 1, false, "b1");
+    List<Source<?, ?>> live =
+        List.of(
+            journal.eventsByTag("red", START),
+            journal.eventsBySlices("Cart", 0, 1023, START),
+            journal.eventsByPersistenceId(A, 1, 2),
+            journal.persistenceIds(),
+            new StateQueries<String>(queries).byTag("red", START, true));
+    List<CompletableFuture<?>> firsts = new ArrayList<>();
+    live.forEach(each -> firsts.add(each.take(1).run(system).toCompletableFuture()));
+
+    assertThat(events(journal.currentEventsByTag("red", START))).containsExactly("a1");
+    await().atMost(Duration.ofMinutes(1)).until(() -> cluster.looksAtTheHold() > 10);
+    assertThat(firsts).noneMatch(CompletableFuture::isDone);
+
+    cluster.hold(false);
+    for (CompletableFuture<?> first : firsts) {
+      get(first);
+    }
   }
 
   @Test
