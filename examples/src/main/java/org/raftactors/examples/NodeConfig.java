@@ -76,15 +76,13 @@ public record NodeConfig(
   private static Config application() {
     try {
       return ConfigFactory.defaultApplication();
-    } catch (ConfigException e) {
+    } catch (ConfigException.Parse e) { // Its message quotes the file, which may hold a secret.
       String message = String.valueOf(e.getMessage());
-      if (e.origin() != null && (message.contains("\0") || message.contains("\\u0000"))) {
-        throw new ConfigException.Parse(
-            e.origin(),
-            "the text is in UTF-16, but a configuration file must be saved as UTF-8",
-            e);
-      }
-      throw e;
+      throw new ConfigException.Parse(
+          e.origin(),
+          message.contains("\0") || message.contains("\\u0000")
+              ? "the text is in UTF-16, but a configuration file must be saved as UTF-8"
+              : "there is a syntax error in or before this line");
     }
   }
 }

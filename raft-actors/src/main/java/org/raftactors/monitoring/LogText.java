@@ -1,6 +1,8 @@
 package org.raftactors.monitoring;
 
+import com.typesafe.config.ConfigException;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -41,6 +43,25 @@ public final class LogText {
       super(textOf(original), cause);
       this.originalClass = className(original);
       setStackTrace(original.getStackTrace());
+    }
+  }
+
+  /** Prints like the exception for which it stands, but with another message. */
+  private static final class Copy extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String originalClass;
+
+    Copy(Throwable original, @Nullable String message, @Nullable Throwable cause) {
+      super(message, cause);
+      this.originalClass = original.getClass().getName();
+      setStackTrace(original.getStackTrace());
+    }
+
+    @Override
+    @SuppressWarnings("OverrideThrowableToString") // The message alone must not name the class.
+    public String toString() {
+      return getMessage() == null ? originalClass : originalClass + ": " + getMessage();
     }
   }
 
@@ -143,9 +164,45 @@ public final class LogText {
    */
   public static String withoutSecrets(String text) {
     return text.replaceAll("(?<!pekko)://([^/:@?\\s\\[]*:(\\S*|\\D[^@]*)|[^/?\\s]*)@", "://***@")
+        .replaceAll("(jdbc:oracle:\\w+:)[^@\\s]+@", "$1***@")
         .replaceAll(
             "(?i)([?&;][\\w.-]*(secret|token|passw|pwd|signature|credential)[\\w.-]*=).*?(?=&|'?,?(\\s|$))",
             "$1***");
+  }
+
+  /**
+   * Removes the credentials of URLs, and what a syntax error quotes from a file of settings.
+   *
+   * @param failure an exception of another library
+   * @return itself if it has nothing of that kind, and otherwise a copy of it and its causes
+   */
+  public static Throwable withoutSecrets(Throwable failure) {
+    return withoutSecrets(failure, MAX_DEPTH);
+  }
+
+  private static Throwable withoutSecrets(Throwable failure, int depth) {
+    Throwable cause = failure.getCause();
+    Throwable shown = cause == null || depth == 0 ? null : withoutSecrets(cause, depth - 1);
+    String message = failure.getMessage();
+    if (failure instanceof ConfigException error && quotesSettings(error)) {
+      String text =
+          ": the settings have a syntax error in or before this line, which is not shown because it"
+              + " may hold a secret. Check the braces and each =, and put values in double quotes";
+      return new Copy(failure, error.origin().description() + text, null);
+    }
+    String safe = message == null ? null : withoutSecrets(message);
+    boolean isHarmless =
+        Objects.equals(safe, message)
+            && Objects.equals(shown, cause)
+            && Stream.of(failure.getSuppressed())
+                .allMatch(each -> depth > 0 && withoutSecrets(each, 0).equals(each));
+    return isHarmless ? failure : new Copy(failure, safe, shown);
+  }
+
+  private static boolean quotesSettings(ConfigException error) {
+    return error.origin() != null
+        && (error.getClass() == ConfigException.Parse.class
+            || String.valueOf(error.getMessage()).contains("Cannot concatenate"));
   }
 
   /**

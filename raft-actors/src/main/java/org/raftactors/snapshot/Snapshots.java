@@ -251,7 +251,6 @@ public final class Snapshots implements Closeable {
     }
   }
 
-  /** Sorts by position. */
   /** Leaves out what somebody else has put there, such as a renamed copy of a snapshot. */
   private static List<String> ownNames(SnapshotStore store) throws IOException {
     return store.names().stream()
@@ -261,6 +260,7 @@ public final class Snapshots implements Closeable {
         .toList();
   }
 
+  /** Sorts by position. */
   static String nameOf(LogPosition position) {
     return String.format(Locale.ROOT, "%019d-%019d", position.index(), position.term());
   }

@@ -76,6 +76,16 @@ class WalletSettingsTest {
         .hasMessageContaining("prodution.conf");
   }
 
+  @Test
+  void syntaxError_isNamedByItsLineAlone() throws IOException {
+    Path file = Files.writeString(jar.resolve("a.conf"), "password hunter2");
+
+    assertThatThrownBy(() -> settings(Map.of("config.file", file.toString())))
+        .hasMessageContaining("a.conf: 1")
+        .hasMessageNotContaining("hunter2")
+        .hasNoCause();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"deadline", "exactly-once.deadline"})
   void deadline_endsBeforeTheServersTimeout(String name) throws IOException {

@@ -6,6 +6,8 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -165,13 +167,15 @@ class OneProcessTest {
   }
 
   @Test
-  void newJournal_isRefused_whileTheOldPluginIsConfigured() {
+  void newJournal_isRefused_whileTheOldPluginIsConfigured() throws IOException {
+    Path data = Files.createDirectory(directory.resolve("journal"));
+    Files.writeString(data.resolve("service.log"), "a file of the operator");
     String old = DEVELOPMENT + "jdbc-journal.slick.db.url = \"jdbc:postgresql:shop\"\n";
 
     assertThatThrownBy(() -> startNode(old))
         .hasStackTraceContaining("recover as new")
         .hasStackTraceContaining("jdbc-journal.class = null");
-    assertThat(directory).isEmptyDirectory();
+    assertThat(data.toFile().list()).containsExactly("service.log");
 
     await(new Entity(startNode(old + "jdbc-journal.class = null"), "a").persist("1"));
     stop();

@@ -28,7 +28,9 @@ final class StartFailure extends RuntimeException implements ExitCodeGenerator {
   }
 
   StartFailure(Throwable cause, boolean mayPass) {
-    super("The node cannot start: " + LogText.withoutSecrets(reasons(cause)), cause);
+    super(
+        "The node cannot start: " + reasons(LogText.withoutSecrets(cause)),
+        LogText.withoutSecrets(cause));
     this.mayPass = mayPass;
   }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.internal.support.settings.SettingNames;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.MapPropertySource;
@@ -124,6 +126,24 @@ class SettingsTest {
 
       assertThat(config.getString("raft-actors.node.zone")).isEqualTo("n2");
       assertThat(config.getString("raft-actors.node.bootstrap")).isEqualTo("off");
+    } finally {
+      System.clearProperty("config.file");
+      ConfigFactory.invalidateCaches();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"password hunter2", "password = hunter2 [1]"})
+  void syntaxError_isNamedByItsLineAlone(String hocon, @TempDir Path folder) throws IOException {
+    System.setProperty(
+        "config.file", Files.writeString(folder.resolve("a.conf"), hocon).toString());
+    ConfigFactory.invalidateCaches();
+    try {
+      assertThatThrownBy(() -> StartFailure.during(SettingsTest::load))
+          .hasMessageContaining("a.conf: 1")
+          .hasMessageNotContaining("hunter2")
+          .cause()
+          .hasMessageNotContaining("hunter2");
     } finally {
       System.clearProperty("config.file");
       ConfigFactory.invalidateCaches();

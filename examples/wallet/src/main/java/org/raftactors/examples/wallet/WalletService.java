@@ -38,7 +38,13 @@ public final class WalletService {
   /** Loads application.conf, or the file that replaces it, on top of the service's defaults. */
   static Config settings() {
     Config defaults = ConfigFactory.parseResources("wallet.conf");
-    return ConfigFactory.load(ConfigFactory.defaultApplication().withFallback(defaults));
+    Config own;
+    try {
+      own = ConfigFactory.defaultApplication();
+    } catch (ConfigException.Parse e) { // Its message quotes the file, which may hold a secret.
+      throw new ConfigException.Parse(e.origin(), "there is a syntax error in or before this line");
+    }
+    return ConfigFactory.load(own.withFallback(defaults));
   }
 
   static ActorSystem<Void> start(Config config) {

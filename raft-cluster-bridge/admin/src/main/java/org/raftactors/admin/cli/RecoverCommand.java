@@ -21,6 +21,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.SurvivorReport;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -212,7 +213,7 @@ final class RecoverCommand {
                   survivor.config.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
               : ConfigFactory.empty());
     } catch (ConfigException | IllegalArgumentException e) {
-      throw new BadArgumentException(String.valueOf(e.getMessage()));
+      throw new BadArgumentException(String.valueOf(LogText.withoutSecrets(e).getMessage()));
     }
   }
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +44,18 @@ class SecretArgumentsTest {
     assertThat(admin("https://ann:hunter2@localhost:1", "--help")).isZero();
     assertThat(said.toString(StandardCharsets.UTF_8))
         .contains("localhost:1")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void syntaxErrorInSettings_isNamedByItsLineAlone(@TempDir Path data) throws Exception {
+    Path file = Files.writeString(data.resolve("a.conf"), "password hunter2");
+
+    assertThat(admin("", "recover --dry-run --data-dir " + data + " --config " + file))
+        .isEqualTo(2);
+
+    assertThat(said.toString(StandardCharsets.UTF_8))
+        .contains("a.conf: 1")
         .doesNotContain("hunter2");
   }
 }

@@ -85,7 +85,7 @@ abstract class ClientCommand implements Callable<Boolean> {
       return run(system);
     } catch (Exception e) { // Code written in Scala throws checked exceptions, too.
       Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
-      return fail(LogText.withoutSecrets(Objects.toString(cause.getMessage(), cause.toString())));
+      return fail(Objects.toString(LogText.withoutSecrets(cause).getMessage(), cause.toString()));
     } finally {
       if (system != null) {
         // Remoting warns about each connection that its own termination closes.

@@ -85,7 +85,7 @@ final class Leftovers {
     String store = config.getString("raft-actors.node.journal.store");
     String[] files =
         new File(config.getString(store + ".directory"))
-            .list((folder, name) -> !name.matches("\\..*|lost\\+found|state"));
+            .list((folder, name) -> name.matches("CURRENT|IDENTITY|restored"));
     if ((files != null && files.length > 0)
         || config.getBoolean("raft-actors.node.join")
         || !HarmfulSettings.isReplicated(config, DEFAULT)) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
+import org.raftactors.monitoring.LogText;
 
 /** Blocks a thread of the move until a plugin has answered. */
 final class Waiting {
@@ -35,9 +36,10 @@ final class Waiting {
     }
   }
 
-  static JournalException failed(String what, @Nullable Throwable cause) {
+  static JournalException failed(String what, @Nullable Throwable failure) {
+    Throwable cause = failure == null ? null : LogText.withoutSecrets(failure);
     String why =
-        cause instanceof TimeoutException && cause.getMessage() == null
+        failure instanceof TimeoutException && failure.getMessage() == null
             ? "no answer within " + LIMIT.toMinutes() + " minutes"
             : String.valueOf(cause);
     return new JournalException(what + " has failed: " + why, cause);

@@ -119,7 +119,7 @@ final class Workers {
         new JournalException(
             "the %s has stopped %s: %s. Another run goes on after what has been stored"
                 .formatted(name, where, messageOf(failure)),
-            failure);
+            LogText.withoutSecrets(failure));
   }
 
   private synchronized void throwIfGivenUp() {
