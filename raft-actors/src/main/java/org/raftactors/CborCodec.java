@@ -51,7 +51,7 @@ import org.raftactors.internal.support.pekko.Versions;
  *
  * <p>Fields that the class does not know are refused: a replica of an older release must not apply
  * a part of a command that a newer one applies as a whole. Jackson's {@code ignoreUnknown} does not
- * change that. Only an empty collection is skipped, and a field that {@code @JsonIgnoreProperties}
+ * change that. Only an empty list or set is skipped, and a field that {@code @JsonIgnoreProperties}
  * names. Text that is not UTF-8 is refused too: half a surrogate pair can neither be written nor
  * read.
  *

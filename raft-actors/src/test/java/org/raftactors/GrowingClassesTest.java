@@ -82,8 +82,7 @@ class GrowingClassesTest {
 
   record Booking(String id, @Nullable String note) {}
 
-  record WithCollections(
-      String id, @Nullable String note, List<String> a, Set<Long> b, Map<String, Long> c) {}
+  record WithCollections(String id, @Nullable String note, List<String> a, Set<Long> b) {}
 
   private static final BigDecimal PRICE = new BigDecimal("19.90");
   private static final Before.Hold OLD = new Before.Hold("101", PRICE);
@@ -178,7 +177,7 @@ class GrowingClassesTest {
   void addedCollection_isSkippedByTheEarlierBuild_whileItIsEmpty() {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Tolerant(String id) {}
-    var empty = new WithCollections("a", null, List.of(), Set.of(), Map.of());
+    var empty = new WithCollections("a", null, List.of(), Set.of());
 
     assertThat(read(Booking.class, empty)).isEqualTo(new Booking("a", null));
     assertThat(read(Tolerant.class, empty).id()).isEqualTo("a");
@@ -186,10 +185,23 @@ class GrowingClassesTest {
     for (Class<?> type : List.of(Booking.class, Tolerant.class, Bean.class)) {
       for (WithCollections filled :
           List.of(
-              new WithCollections("a", null, List.of(""), Set.of(), Map.of()),
-              new WithCollections("a", null, List.of(), Set.of(), Map.of("b", 0L)))) {
+              new WithCollections("a", null, List.of(""), Set.of()),
+              new WithCollections("a", null, List.of(), Set.of(0L)))) {
         assertAdvice(() -> read(type, filled)).contains("stored field");
       }
+    }
+  }
+
+  @Test
+  void addedRecordWithoutValues_isNeverErasedByTheEarlierBuild() {
+    record Block(Optional<String> reason) {}
+    record Later(String id, Optional<Block> block) {}
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Tolerant(String id) {}
+    var blocked = new Later("a", Optional.of(new Block(Optional.empty())));
+
+    for (Class<?> type : List.of(Booking.class, Tolerant.class, Bean.class)) {
+      assertAdvice(() -> read(type, blocked)).contains("stored field");
     }
   }
 
@@ -228,6 +240,14 @@ class GrowingClassesTest {
             CborCodec.forScala(Hold.class))) {
       assertAdvice(() -> read(codec, OLD)).contains("\"price\"");
     }
+  }
+
+  @Test
+  void storedText_isNeverReadAsNull() {
+    record Numbered(Long id) {}
+
+    assertAdvice(() -> read(CborCodec.evolving(Numbered.class), new Booking("null", null)))
+        .contains("\"id\"");
   }
 
   @Test

@@ -72,7 +72,7 @@ final class CborScalarGuard extends CborGuard {
       CborDoubt doubt = doubtOf(in, type);
       String text = CborExactReader.converts(context) ? in.getValueAsString() : null;
       Object read = _delegatee.deserialize(in, context);
-      if (text == null || !text.equals(String.valueOf(read))) {
+      if (read == null || !read.toString().equals(text)) {
         doubt.note();
       }
       return read;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import java.io.IOException;
 
 /**
- * Decides about a stored field that its class lacks. An empty collection is skipped, so that the
+ * Decides about a stored field that its class lacks. An empty list or set is skipped, so that the
  * earlier build of an application reads the rows of a build that has added one. The reader does
  * this, because a writer that left it out would give a null to each class that has the field. The
  * class's own name is skipped too, which a build stores in which it belongs to a sealed type.
@@ -41,9 +41,12 @@ final class CborUnknownFields extends DeserializationProblemHandler {
         && skipAndTellIfEmpty(in);
   }
 
-  /** Moves the parser to the last item of its value. */
+  /**
+   * Moves the parser to the end of a list. An empty map does not count, because it has the form of
+   * a record without values, whose presence is data.
+   */
   static boolean skipAndTellIfEmpty(JsonParser in) throws IOException {
-    if (!in.currentToken().isStructStart()) {
+    if (!in.hasToken(JsonToken.START_ARRAY)) {
       return false;
     }
     boolean isEmpty = true;
