@@ -34,6 +34,7 @@ public class WebRequest {
   private final Map<List<Object>, Integer> writes = new HashMap<>();
   private final AtomicInteger uncommitted = new AtomicInteger();
   private volatile String caller = "";
+  private volatile boolean isCallerUsed;
   private @Nullable String randomId;
   private volatile @Nullable String content;
   private @Nullable Long firstUse;
@@ -71,15 +72,20 @@ public class WebRequest {
 
   /**
    * Names the authenticated caller, so that its ids are separate from those of other callers. Call
-   * this before the request writes. Without a name, all callers share their ids, and a retry must
-   * repeat the header {@code Authorization}.
+   * this before a write or {@link #id}. Without a name, all callers share their ids, and a retry
+   * must repeat the header {@code Authorization}.
    *
    * @param name the same in every retry, such as the number of a customer, and so never a token
    * @return this request
+   * @throws IllegalStateException if the request has used its id under another name, or under none
    */
   public WebRequest withCaller(String name) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name of a caller must not be empty");
+    } else if (isCallerUsed && !name.equals(caller)) {
+      throw new IllegalStateException(
+          "the request has already used its id, which other callers may share. Call withCaller"
+              + " before id() and before each write");
     }
     caller = name;
     return this;
@@ -91,6 +97,7 @@ public class WebRequest {
    * again. Without a valid header, it is random.
    */
   public synchronized String id() {
+    isCallerUsed = true;
     try { // Applications store this text, so its computation can never change.
       Id hash = RequestId.hash(IdempotencyKey.of(this).of(caller));
       long withVersion = (hash.high() & ~0xf000L) | 0x8000L;
@@ -154,6 +161,7 @@ public class WebRequest {
 
   /** Notes that a write begins. Only a committed write reaches the returned function. */
   <R> Function<R, WebReply> counted(Function<? super R, WebReply> ofResult) {
+    isCallerUsed = true;
     uncommitted.incrementAndGet();
     return result -> {
       uncommitted.decrementAndGet();

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -178,6 +179,21 @@ class CallersIdsTest {
     assertThat(write(withToken(PLAIN, "a"))).isEqualTo("1");
     assertThat(write(withToken(QUOTED, "a"))).isEqualTo("1");
     assertThat(write(withToken(PLAIN, "b"))).isEqualTo(REFUSED);
+  }
+
+  @Test
+  void caller_cannotBeNamed_afterTheSharedIdWasUsed() {
+    WebRequest withKey = request(NOBODY, PLAIN);
+    key = withKey.id();
+    WebRequest written = request("ann", PLAIN);
+    assertThat(write(written)).isEqualTo("1");
+
+    for (WebRequest late : List.of(withKey, written)) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> late.withCaller("bob"))
+          .withMessageContaining("withCaller");
+    }
+    assertThat(written.withCaller("ann").id()).isEqualTo(request("ann", PLAIN).id());
   }
 
   @Test
