@@ -166,7 +166,9 @@ class RaftReadJournalTest {
     live.forEach(each -> firsts.add(each.take(1).run(system).toCompletableFuture()));
 
     assertThat(events(journal.currentEventsByTag("red", START))).containsExactly("a1");
-    await().atMost(Duration.ofMinutes(1)).until(() -> cluster.looksAtTheHold() > 10);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> cluster.looksAtTheHold() > 10 || firsts.get(0).isDone());
     assertThat(firsts).noneMatch(CompletableFuture::isDone);
 
     cluster.hold(false);
