@@ -672,7 +672,6 @@ public final class RaftClient<C, Q, R> {
    * @param millis a time of the wall clock
    * @return false also if neither a restore nor a recovery has made the cluster
    */
-  @InternalApi
   public boolean mayHaveBegunAfter(long millis) {
     return plain().logs(false).hold().mayHaveBegunAfter(millis);
   }
@@ -682,7 +681,6 @@ public final class RaftClient<C, Q, R> {
    *
    * @return false also while the client does not know its cluster
    */
-  @InternalApi
   public boolean isHeld() {
     return plain().logs(false).hold().holdsWork();
   }

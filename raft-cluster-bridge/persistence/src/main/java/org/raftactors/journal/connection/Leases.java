@@ -27,7 +27,6 @@ import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.journal.lease.CoordinatorLease;
 import org.raftactors.journal.lease.LeaseAnswer;
 import org.raftactors.journal.lease.LeaseCommand;
@@ -214,7 +213,7 @@ public final class Leases implements Extension, LeasePort {
         && command instanceof LeaseCommand.Acquire acquire) {
       long now = nanoTime();
       long knownFor = now - firstAnswer.updateAndGet(first -> first == null ? now : first);
-      long oldest = ProcessEnvironment.of(system).currentTimeMillis() - acquire.millis();
+      long oldest = wallMillis() - acquire.millis();
       if (committed.result() instanceof LeaseAnswer.Granted
           && knownFor < TimeUnit.MILLISECONDS.toNanos(acquire.millis())
           && client().mayHaveBegunAfter(oldest)) {
