@@ -20,9 +20,9 @@ import org.raftactors.persistence.rocksdb.internal.StoreRegistry;
  * stopped. Only the two operations that say so forget it. Do not delete events that a running actor
  * still needs for its recovery: this class cannot know.
  *
- * <p>A recovery, or a query from the beginning, begins with the first remaining event. A query that
- * resumes at a deleted event fails with {@link RocksDbStoreException.Reason#DELETED}. So does a
- * stream or recovery if events are deleted while it is reading towards them.
+ * <p>A read that starts at a deleted event begins with the first remaining event. If events are
+ * deleted while a stream or recovery is reading towards them, it fails with {@link
+ * RocksDbStoreException.Reason#DELETED}.
  */
 public final class RocksDbCleanup {
 

@@ -19,10 +19,8 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.internal.database.JournalChunk;
 import org.raftactors.persistence.rocksdb.internal.database.PersistenceIdChunk;
-import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.format.Payload;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
@@ -79,26 +77,11 @@ public final class QueryOperations {
     return FutureConverters.asJava(
         store.readAfter(
             new Locate(persistenceId),
-            entry -> {
-              var first =
-                  JournalChunk.Request.first(persistenceId, entry, fromSequenceNr, toSequenceNr);
-              if (fromSequenceNr > 1
-                  && fromSequenceNr <= Math.min(entry.deletedTo(), toSequenceNr)) {
-                return Futures.failed(skipsDeleted(persistenceId, entry.deletedTo()));
-              }
-              return Futures.successful(readEvents(first));
-            }));
-  }
-
-  private RocksDbStoreException skipsDeleted(String persistenceId, long deletedTo) {
-    String text =
-        "A query would skip events, because the events of %s up to %s are deleted. Begin after"
-            + " them, or at 0 for all remaining events.";
-    return StoreErrors.error(
-        RocksDbStoreException.Reason.DELETED,
-        store.engine().settings().directory(),
-        text.formatted(persistenceId, deletedTo),
-        null);
+            entry ->
+                Futures.successful(
+                    readEvents(
+                        JournalChunk.Request.first(
+                            persistenceId, entry, fromSequenceNr, toSequenceNr)))));
   }
 
   private Optional<Pair<Position, List<EventEnvelope>>> readEvents(JournalChunk.Request request) {

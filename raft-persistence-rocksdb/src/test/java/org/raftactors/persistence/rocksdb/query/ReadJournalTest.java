@@ -87,18 +87,6 @@ class ReadJournalTest {
   }
 
   @Test
-  void stream_fails_whenItResumesAtADeletedEvent() {
-    persist("p", 25);
-    TestSystems.await(new RocksDbCleanup(system).deleteEventsTo("p", 22));
-
-    assertThatThrownBy(() -> words(journal.currentEventsByPersistenceId("p", 22, 25)))
-        .isInstanceOfSatisfying(
-            RocksDbStoreException.class, e -> assertThat(e.reason()).isEqualTo(Reason.DELETED))
-        .hasMessageContaining("up to 22");
-    assertThat(words(journal.currentEventsByPersistenceId("p", 23, 25))).hasSize(3);
-  }
-
-  @Test
   void stream_fails_whenItsEventsAreDeleted() {
     persist("p", 60);
     SinkQueueWithCancel<EventEnvelope> queue =
