@@ -52,7 +52,7 @@ import org.raftactors.fixtures.FileTrees;
 @Tag("long")
 class ReleasedCallsTest {
 
-  private static final String STILL = "enabled = off";
+  private static final String WITHOUT_CALLS = "calls = off";
   private static final List<String> ACCOUNTS =
       List.of("open", "patient", "expired", "cancelled", "answered", "sender", "target");
   private static final Instant FAR_AHEAD = Instant.parse("2999-01-01T00:00:00Z");
@@ -66,8 +66,9 @@ class ReleasedCallsTest {
     if (rebuildsRows) {
       Files.move(directory.resolve("store/state"), directory.resolve("unused"));
     }
-    try (AccountNode node = new AccountNode(directory, STILL)) {
-      assertHoldsEverything(node);
+    try (AccountNode node = new AccountNode(directory, WITHOUT_CALLS)) {
+      assertHoldsItsCalls(node);
+      PATIENTLY.until(() -> !node.account("expired").endings().isEmpty());
     }
     try (AccountNode node = new AccountNode(directory, "")) {
       assertGoesOn(node);
@@ -89,15 +90,14 @@ class ReleasedCallsTest {
     }
   }
 
-  private static void assertHoldsEverything(AccountNode node) {
+  private static void assertHoldsItsCalls(AccountNode node) {
     assertThat(node.pending("open")).containsExactly("call charge");
-    for (String key : List.of("patient", "expired")) {
-      assertThat(node.pending(key)).containsExactlyInAnyOrder("call charge", "scheduled");
-    }
+    assertThat(node.pending("patient")).containsExactlyInAnyOrder("call charge", "scheduled");
     assertThat(node.pending("cancelled")).isEmpty();
     assertThat(node.pending("answered")).containsExactly("message");
-    assertThat(node.pending("sender")).containsExactly("message");
-    assertThat(List.of("open", "target")).noneMatch(node::hasMarks);
+    assertThat(node.hasMarks("open")).isFalse();
+    PATIENTLY.until(() -> node.pending("target").equals(List.of("call charge")));
+    assertThat(node.attempts).isEmpty();
   }
 
   private static void assertGoesOn(AccountNode node) {
@@ -148,12 +148,12 @@ class ReleasedCallsTest {
     try (AccountNode node = new AccountNode(directory, "")) {
       recordOutcome(node);
     }
-    try (AccountNode node = new AccountNode(directory, STILL)) {
+    try (AccountNode node = new AccountNode(directory, WITHOUT_CALLS)) {
       recordCalls(node);
     }
     // A backup takes snapshots, after which no test would read the calls from the log.
     FileTrees.copy(directory.resolve("store"), copy.resolve("store"));
-    try (AccountNode node = new AccountNode(copy, STILL)) {
+    try (AccountNode node = new AccountNode(copy, WITHOUT_CALLS)) {
       node.backUp(directory.resolve("backup"));
     }
     Zip.pack(directory, file(System.getProperty("released.write")));
@@ -183,7 +183,7 @@ class ReleasedCallsTest {
     node.run(new Bill("cancelled", 6, Optional.of(inAnHour())));
     node.run(new Cancel("cancelled"));
     node.runInSpan(new Forward("sender", "target", 8), span(8));
-    assertHoldsEverything(node);
+    assertHoldsItsCalls(node);
   }
 
   private static Instant inAnHour() {

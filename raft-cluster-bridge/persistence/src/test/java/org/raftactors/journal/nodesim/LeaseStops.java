@@ -72,7 +72,7 @@ record LeaseStops(Visit visit) {
     String name = "tour" + visit.newNumber();
     UUID holder = new UUID(1, 1);
     UUID stranger = new UUID(1, 2);
-    long millis = Duration.ofHours(1).toMillis();
+    long millis = Visit.WITHIN.toMillis(); // A rebuilt cluster grants nothing for this long.
     var first = new LeaseCommand.Acquire(name, "one", holder, 1, millis);
     var second = new LeaseCommand.Acquire(name, "one", holder, 2, millis);
     LeaseAnswer earlier = send(first);
