@@ -71,8 +71,6 @@ enum EarlierRelease {
   /** Replaces the only class that needs the optional Pekko Discovery, which the examples lack. */
   private static final String WITHOUT_DISCOVERY =
       """
-      package org.raftactors.cluster.discovery;
-
       final class PekkoLookup {
         static java.util.concurrent.CompletionStage<java.util.List<ContactPoints.Point>> lookUp(
             Object system, String service) {
@@ -182,7 +180,8 @@ enum EarlierRelease {
     succeed("git", "-C", "..", "archive", "-o", archive, commit);
     succeed("tar", "-xf", archive, "-C", root().toString());
     for (Path lookup : files(root(), "/PekkoLookup.java")) {
-      Files.writeString(lookup, WITHOUT_DISCOVERY);
+      String ofPackage = Files.readAllLines(lookup).get(0);
+      Files.writeString(lookup, ofPackage + "\n" + WITHOUT_DISCOVERY);
     }
   }
 
