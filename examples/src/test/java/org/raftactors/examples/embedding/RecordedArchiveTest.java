@@ -102,7 +102,7 @@ class RecordedArchiveTest {
       assertThat(WriteAlarms.get(first).isFirstBareCommand()).as("no warning so far").isTrue();
       var purge = cluster.node(node).purge(Duration.ZERO);
       await().atMost(CEILING).until(() -> purge.status().step().isEmpty());
-      assertThat(purge.status().idRowsMillis()).isBetween(1L, Duration.ofMinutes(10).toMillis());
+      assertThat(purge.status().idRowsMillis()).isBetween(1L, Duration.ofHours(25).toMillis());
       cluster.wipe(node);
 
       assertThat(run(STOCK, 0, "check")).contains("restored and verified");

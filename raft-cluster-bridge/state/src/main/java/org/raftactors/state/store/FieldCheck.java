@@ -59,7 +59,7 @@ public final class FieldCheck {
     if (!check.withState.isEmpty()) {
       throw new IllegalArgumentException(
           ("the DiskMachine %s can keep state in %s. All partitions of a node would share that"
-               + " state, and a restart would lose it. %s")
+                  + " state, and a restart would lose it. %s")
               .formatted(
                   machine.getClass().getName(),
                   String.join(", ", check.withState),
