@@ -126,7 +126,7 @@ class OperatorServerTest {
           admin.server.interface = 203.0.113.7, security.tokens = "DIR/text" | would speak plain text beyond loopback
           admin.server.interface = 203.0.113.7 | would speak plain text beyond loopback
           periodic-backups.directory = "tape://a" | raft-actors.periodic-backups.directory: The location is 'tape://a', but
-          periodic-backups { directory = "DIR", keep = 0 } | raft-actors.periodic-backups.keep = 0 must be
+          periodic-backups { directory = "DIR", every = 0s } | raft-actors.periodic-backups.every = 0s must be
           """)
   void node_isRefusedBeforeItHasData_forAWrongSetting(String setting, String message)
       throws IOException {

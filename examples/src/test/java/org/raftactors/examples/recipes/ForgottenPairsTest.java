@@ -27,6 +27,7 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
@@ -260,7 +261,10 @@ class ForgottenPairsTest {
     Restore.restore(backup, cluster.directory(node));
     cluster.start(node);
     client = cluster.client(node, application(cluster.system(node)));
-    cluster.await(cluster.node(node).cluster().resume());
+    eventually(
+        () ->
+            assertThat(cluster.await(cluster.node(node).cluster().resume()))
+                .isInstanceOf(ClusterChange.Accepted.class));
     eventually(() -> assertThat(PointRequest.of(cluster.system(node), false)).isPresent());
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftClient;
@@ -174,7 +175,10 @@ class OutboxAuditTest {
     cluster.start(node());
     client = cluster.client(node(), Transfers.APPLICATION);
     startRelay();
-    cluster.await(cluster.node(node()).cluster().resume());
+    eventually(
+        () ->
+            assertThat(cluster.await(cluster.node(node()).cluster().resume()))
+                .isInstanceOf(ClusterChange.Accepted.class));
 
     eventually(() -> assertThat(findings()).contains("messages-differ"));
   }
