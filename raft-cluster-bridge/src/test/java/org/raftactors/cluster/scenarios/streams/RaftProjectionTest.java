@@ -167,12 +167,13 @@ class RaftProjectionTest {
     up();
     store.faults.addAll(
         List.of(Fault.LOAD, Fault.BEFORE_COMMIT, Fault.AFTER_COMMIT, Fault.AFTER_COMMIT));
-    RaftProjection.Running first = start();
+    var projection = projection(at.client()).withBatchSize(3);
+    RaftProjection.Running first = projection.start(at.system());
     write("k", 5);
     awaitAllInOrder();
     assertThat(store.faults).isEmpty();
 
-    start();
+    projection.start(at.system());
     await()
         .atMost(LONG)
         .until(
