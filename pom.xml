@@ -673,7 +673,6 @@
               <sourceFileInclude>org/raftactors/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/fuzz/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/linearizability/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/testkit/simulation/*.java</sourceFileInclude>
               <!-- Single types of packages that are otherwise internal. -->
               <sourceFileInclude>org/raftactors/backup/package-info.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/backup/BackupArchive.java</sourceFileInclude>

@@ -1,7 +1,6 @@
 package org.raftactors;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -13,13 +12,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
-import java.util.Random;
-import java.util.SplittableRandom;
-import java.util.Timer;
-import java.util.UUID;
 import org.raftactors.fixtures.Layers;
 
 @ArchTag("long")
@@ -30,7 +22,6 @@ class ArchitectureTest {
   private static final String MACHINE = ACTOR + ".machine";
   private static final String CORE = "org.raftactors.core..";
   private static final String TESTKIT = "org.raftactors.testkit..";
-  private static final String SIMULATION = "org.raftactors.testkit.simulation..";
 
   /** Annotations such as {@code InternalApi}, which are not loaded when the code runs. */
   private static final String MARKS = "org.apache.pekko.annotation";
@@ -182,8 +173,7 @@ class ArchitectureTest {
       noClasses()
           .that(
               not(resideInAPackage("org.raftactors.internal.actor.."))
-                  .and(not(resideInAPackage(CORE)))
-                  .and(not(resideInAPackage(SIMULATION))))
+                  .and(not(resideInAPackage(CORE))))
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("org.raftactors.core.RaftCore");
@@ -197,49 +187,4 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage(TESTKIT);
-
-  /** No clock, no thread, no file, no hash order: the same seed plays the same schedule. */
-  @ArchTest
-  static final ArchRule aSimulationUsesTheCoreAndTheCheckerOnly =
-      classes()
-          .that()
-          .resideInAPackage(SIMULATION)
-          .should()
-          .onlyDependOnClassesThat(
-              resideInAnyPackage(
-                      SIMULATION,
-                      CORE,
-                      "org.raftactors.testkit.linearizability",
-                      "java.lang",
-                      "java.lang.invoke", // what lambdas and records are compiled to
-                      "java.lang.runtime",
-                      "java.util",
-                      "java.util.function",
-                      "java.util.random",
-                      "java.util.stream",
-                      MARKS,
-                      "org.jspecify.annotations")
-                  .and(not(assignableTo(HashMap.class)))
-                  .and(not(assignableTo(HashSet.class)))
-                  .and(not(assignableTo(IdentityHashMap.class)))
-                  .and(not(assignableTo(Random.class)))
-                  .and(not(assignableTo(UUID.class)))
-                  .and(not(assignableTo(Timer.class)))
-                  .and(not(assignableTo(Thread.class))));
-
-  @ArchTest
-  static final ArchRule aSimulationHasNoOtherClockThanItsOwn =
-      noClasses()
-          .that()
-          .resideInAPackage(SIMULATION)
-          .should()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "identityHashCode", Object.class)
-          .orShould()
-          .callMethod(Math.class, "random")
-          .orShould()
-          .callConstructor(SplittableRandom.class);
 }

@@ -69,7 +69,7 @@ class ScriptsIT {
 
   @Test
   void badCommandLines_endWithTheReleasedExitCodes() throws Exception {
-    Map<String, Integer> released = Map.of("kv-node", 2, "kv", 2, "kv-admin", 2, "simulate", 2);
+    Map<String, Integer> released = Map.of("kv-node", 2, "kv", 2, "kv-admin", 2);
     for (Map.Entry<String, Integer> each : released.entrySet()) {
       assertThat(run(Map.of(), each.getKey(), "--spoon").status())
           .as(each.getKey())

@@ -15,7 +15,11 @@ class ReleasedApiTest {
 
   /** Removed names that the manual of the last release does not show. */
   private static final List<String> REMOVED =
-      List.of("IdempotentCommand", "undeclaredPlainText", "SecurityStatus lacks 'new(");
+      List.of(
+          "IdempotentCommand",
+          "undeclaredPlainText",
+          "SecurityStatus lacks 'new(",
+          "testkit.simulation.");
 
   @ParameterizedTest
   @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})

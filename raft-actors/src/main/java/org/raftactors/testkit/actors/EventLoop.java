@@ -12,7 +12,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.testkit.simulation.time.EventQueue;
 
 /**
  * The only place where anything runs: what dispatchers want executed waits here until the thread of

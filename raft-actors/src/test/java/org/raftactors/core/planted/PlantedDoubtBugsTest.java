@@ -11,7 +11,6 @@ import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.check.Violation;
 
 /** Random schedules find the bugs in the handling of a journal with an unreadable end. */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 @Tag("release")
 @Tag("planted")
 class PlantedDoubtBugsTest {

@@ -20,7 +20,6 @@ import org.raftactors.testkit.simulation.plan.Plan;
  * The tests of the core as plain calls, so that they can be played against a core with a planted
  * bug, in a class loader of its own: scripts, rule tests, and random schedules.
  */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 public final class SafetyNet {
 
   private static final Path SCRIPTS = Path.of("src", "test", "resources", "scripts");

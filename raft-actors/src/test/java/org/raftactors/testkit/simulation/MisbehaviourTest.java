@@ -17,7 +17,6 @@ import org.raftactors.testkit.simulation.plan.Plan;
 import org.raftactors.testkit.simulation.world.Misbehaviour;
 
 /** A disk that lies is found out: the checks can fail. What they find is made small. */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 @Tag("long")
 class MisbehaviourTest {
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Plan;
@@ -23,9 +24,8 @@ import org.raftactors.testkit.simulation.world.Trace;
 
 /**
  * Some thousand schedules of the core. A failure prints its seed and the smallest schedule that was
- * found to fail alike; {@code examples/bin/simulate} plays as many as one likes.
+ * found to fail alike; {@code -Dsimulation.seed} shows the whole trace of that seed.
  */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 class SimulationTest {
 
   private static final long SERIES = Long.getLong("simulation.series", 20261121);
@@ -70,6 +70,14 @@ class SimulationTest {
       committed += holds(Simulation.seed(SERIES, i)).committed();
     }
     assertThat(committed).as("committed in all schedules").isGreaterThan(20L * QUICK_SCHEDULES);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "simulation.seed", matches = ".+")
+  void chosenSeed_isReplayed() {
+    long seed = Long.parseLong(System.getProperty("simulation.seed"));
+    Simulation.trace(seed).forEach(System.out::println);
+    holds(seed);
   }
 
   private static SimulationResult holds(long seed) {

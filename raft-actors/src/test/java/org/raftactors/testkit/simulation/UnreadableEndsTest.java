@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the schedules that combine the unreadable end of a journal with other faults. */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 @Tag("long")
 class UnreadableEndsTest {
 

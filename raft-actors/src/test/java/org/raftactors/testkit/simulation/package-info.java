@@ -1,4 +1,10 @@
-/** The simulator itself: plays, repeats, finds what is planted, makes it small. */
+/**
+ * A deterministic simulation of the protocol core: whole clusters in one thread and in virtual
+ * time, with every fault that the core must survive, from one seed.
+ *
+ * <p>{@link org.raftactors.testkit.simulation.Simulation} plays one schedule after the other; what
+ * it finds, it makes small and explains.
+ */
 @NullMarked
 package org.raftactors.testkit.simulation;
 

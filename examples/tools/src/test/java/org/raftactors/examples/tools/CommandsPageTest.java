@@ -20,7 +20,6 @@ import org.raftactors.examples.kv.KvHelp;
 import org.raftactors.examples.kv.KvNode;
 import org.raftactors.examples.process.Programs;
 import org.raftactors.examples.reference.ReferencePage;
-import org.raftactors.examples.simulation.Simulate;
 import org.raftactors.journal.admin.JournalTool;
 
 /**
@@ -81,7 +80,6 @@ class CommandsPageTest {
       | `beside-etcd` | compare the service's speed with that of etcd |
       | `chaos` | test real nodes under faults |
       | `chaos-node`, `chaos-billing-node`, `chaos-journal-node`, `chaos-warehouse-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
-      | `simulate` | test the protocol in a simulation |
       | `run-test` | run one test of the project |
 
       `wallet`, `billing`, `kv-cluster`, `shop`, `demo` and `run-test` build the project if necessary. The other scripts need a finished build, and end with status 1
@@ -136,7 +134,6 @@ class CommandsPageTest {
     assertExplained(printed(KvHelp::kv));
     assertExplained(printed(() -> Benchmark.main(HELP)));
     assertExplained(printed(() -> Chaos.main(HELP)));
-    assertExplained(printed(() -> Simulate.main(HELP)));
     try (Stream<Path> files = Files.list(BIN)) {
       assertThat(files.filter(Files::isExecutable))
           .allSatisfy(file -> assertThat(EXAMPLES).contains("`" + file.getFileName() + "`"));

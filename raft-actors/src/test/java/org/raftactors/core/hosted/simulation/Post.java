@@ -3,7 +3,7 @@ package org.raftactors.core.hosted.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.raftactors.testkit.simulation.time.EventQueue;
+import org.raftactors.testkit.actors.EventQueue;
 
 /** Real time, and the messages that are under way between callers and replicas. */
 final class Post {

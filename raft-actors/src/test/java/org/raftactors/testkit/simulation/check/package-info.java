@@ -1,4 +1,7 @@
-/** Each property can be violated: what the checks say then. */
+/**
+ * Properties that must hold across the replicas of a simulated cluster. They are checked after
+ * every step, against the disks and everything that leaves a replica.
+ */
 @NullMarked
 package org.raftactors.testkit.simulation.check;
 

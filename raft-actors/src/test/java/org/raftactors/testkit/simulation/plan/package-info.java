@@ -2,9 +2,7 @@
  * Plans of schedules: parameters, faults and clients' operations, all drawn from one seed before
  * the schedule runs. They are lists from which parts can be taken out.
  */
-@InternalApi
 @NullMarked
 package org.raftactors.testkit.simulation.plan;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

@@ -9,6 +9,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Configurations;
 import org.raftactors.core.message.RaftMessage;
+import org.raftactors.testkit.actors.EventQueue;
 import org.raftactors.testkit.simulation.check.CommitTimes;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Requests;
@@ -18,7 +19,6 @@ import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Parameters;
 import org.raftactors.testkit.simulation.plan.Plan;
 import org.raftactors.testkit.simulation.plan.Seeds;
-import org.raftactors.testkit.simulation.time.EventQueue;
 
 /**
  * One schedule: a cluster in one thread and in virtual time, all of whose chances come from the

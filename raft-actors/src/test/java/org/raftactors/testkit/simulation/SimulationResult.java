@@ -14,10 +14,7 @@ import org.raftactors.testkit.simulation.check.Violation;
  * @param fingerprint a hash of all that happened: the same for the same seed, on every machine
  * @param undecided true if it would take too long to judge what the clients saw
  * @param violation the first violated property; null if all held
- * @deprecated This type belongs to the project's own tests of the protocol, and runs no code of an
- *     application. Test a state machine with {@link org.raftactors.testkit.StateMachineSimulation}.
  */
-@Deprecated(since = "0.4.0")
 public record SimulationResult(
     long seed,
     long events,

@@ -16,9 +16,7 @@
  *   <li>The lost entries are never in a state machine's own storage.
  * </ul>
  */
-@InternalApi
 @NullMarked
 package org.raftactors.testkit.simulation.world;
 
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;

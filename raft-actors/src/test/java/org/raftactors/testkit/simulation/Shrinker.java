@@ -14,7 +14,6 @@ import org.raftactors.testkit.simulation.plan.Plan;
  * Makes a failing schedule smaller as long as it fails with the same property: cuts what comes
  * after the failure, takes faults and operations out (delta debugging), takes replicas out.
  */
-@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 final class Shrinker {
 
   /** Budget for one failure, in inputs of cores. */

@@ -5,13 +5,7 @@ import java.util.Objects;
 import org.raftactors.testkit.simulation.check.Violation;
 import org.raftactors.testkit.simulation.plan.Plan;
 
-/**
- * A schedule that failed, and the smallest one that was found to fail alike.
- *
- * @deprecated This type belongs to the project's own tests of the protocol, and runs no code of an
- *     application. Test a state machine with {@link org.raftactors.testkit.StateMachineSimulation}.
- */
-@Deprecated(since = "0.4.0")
+/** A schedule that failed, and the smallest one that was found to fail alike. */
 public final class SimulationFailure {
 
   private static final int SHOWN_LINES = 400;

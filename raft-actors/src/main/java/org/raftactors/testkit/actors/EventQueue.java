@@ -1,4 +1,4 @@
-package org.raftactors.testkit.simulation.time;
+package org.raftactors.testkit.actors;
 
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;

@@ -18,11 +18,7 @@ import org.raftactors.testkit.simulation.world.World;
  *
  * <p>After every step of every replica the safety of the cluster is judged; at the end all heals,
  * must come to rest, and what the clients saw must be linearizable.
- *
- * @deprecated This type belongs to the project's own tests of the protocol, and runs no code of an
- *     application. Test a state machine with {@link org.raftactors.testkit.StateMachineSimulation}.
  */
-@Deprecated(since = "0.4.0")
 public final class Simulation {
 
   private Simulation() {}

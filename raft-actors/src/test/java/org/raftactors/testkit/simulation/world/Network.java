@@ -9,9 +9,9 @@ import org.raftactors.core.message.ReadIndexResponse;
 import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.testkit.actors.EventQueue;
 import org.raftactors.testkit.simulation.plan.Parameters;
 import org.raftactors.testkit.simulation.plan.Seeds;
-import org.raftactors.testkit.simulation.time.EventQueue;
 
 /** The links between all replicas. What is cut loses what is sent, not what is under way. */
 final class Network {
