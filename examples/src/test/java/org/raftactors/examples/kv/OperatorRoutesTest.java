@@ -95,7 +95,7 @@ class OperatorRoutesTest {
 
   @Test
   void releasedRequests_areAnswered() throws Exception {
-    for (String line : Released.ofAllReleases("requests")) {
+    for (String line : Released.ofLastRelease("requests")) {
       String[] parts = line.split(" ", 4);
       String body = parts.length == 4 ? parts[3] : parts[1].equals("PUT") ? "a body" : "";
       assertThat(send(parts[1], parts[2], body).statusCode())

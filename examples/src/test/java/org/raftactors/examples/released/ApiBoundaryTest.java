@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,7 +12,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.released.ApiList.Source;
 
@@ -95,13 +93,8 @@ class ApiBoundaryTest {
 
   @Test
   void manualSnippets_useOnlyTheApi() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(ApiList.PROJECT.resolve("README.md")));
-    pages.add(ApiList.PROJECT.resolve("examples/RECIPES.md"));
-    try (Stream<Path> files = Files.list(ApiList.PROJECT.resolve("src-docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-    }
     Set<String> used = new TreeSet<>();
-    for (Path page : pages) {
+    for (Path page : ApiList.manual()) {
       Matcher snippet = SNIPPET.matcher(Files.readString(page));
       while (snippet.find()) {
         used.addAll(typesIn(snippet.group(2), ApiList.read(Path.of(snippet.group(1)))));

@@ -90,6 +90,16 @@ public final class ApiList {
     return sources;
   }
 
+  /** Returns the pages of the manual. */
+  static List<Path> manual() throws IOException {
+    List<Path> pages = new ArrayList<>(List.of(PROJECT.resolve("README.md")));
+    pages.add(PROJECT.resolve("examples/RECIPES.md"));
+    try (Stream<Path> files = Files.list(PROJECT.resolve("src-docs"))) {
+      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+    }
+    return pages;
+  }
+
   /** Returns the text of a file, whose path is relative to the project. */
   static String read(Path file) {
     try {

@@ -5,13 +5,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Files that describe a release. Lines that begin with # are comments. */
 public final class Released {
+
+  /** The release whose manual programs may follow. */
+  static final String LAST = "0.8.0";
 
   private Released() {}
 
@@ -23,42 +25,26 @@ public final class Released {
   static String text(String file) throws IOException {
     try (InputStream stream =
         Objects.requireNonNull(Released.class.getResourceAsStream("/released/" + file), file)) {
-      return upgraded(new String(stream.readAllBytes(), StandardCharsets.UTF_8));
+      return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
-  /** Applies the changelog's steps to what a program of a release has written. */
-  private static String upgraded(String text) {
-    return text.replace("resume-calls", "resume")
-        .replace("resumeCalls(", "resume(")
-        .replaceAll("raft-actors\\.background-work\\.enabled = .*\\n", "");
-  }
-
   /**
-   * Command lines that a release has accepted.
+   * Command lines that the last release has accepted.
    *
    * @param program of {@code examples/bin}
    * @return the arguments of each
    */
   public static List<String[]> commandLines(String program) throws IOException {
-    return ofAllReleases("command-lines").stream()
+    return ofLastRelease("command-lines").stream()
         .filter(line -> line.startsWith(program + " "))
         .map(line -> line.substring(program.length() + 1).split(" ", -1))
         .toList();
   }
 
-  /**
-   * Reads a list to which each release has added a file.
-   *
-   * @param list the beginning of the names of the files
-   * @return the lines of all files, oldest first
-   */
-  public static List<String> ofAllReleases(String list) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (String release : List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")) {
-      all.addAll(lines(list + "-" + release + ".txt"));
-    }
-    return all;
+  /** Returns the lines of a list of the last release, given the beginning of its file's name. */
+  public static List<String> ofLastRelease(String list) throws IOException {
+    return lines(list + "-" + LAST + ".txt");
   }
 
   /**

@@ -11,21 +11,19 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.admin.cli.AdminTool;
 
-/** The operators' command line still understands every form that a release has accepted. */
+/** The operators' command line still understands every form that the last release has accepted. */
 class ReleasedAdminLinesTest {
 
   private static final int BAD_COMMAND_LINE = 2;
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
-  void releasedLines_areNoBadCommandLines(String release) throws Exception {
+  @Test
+  void releasedLines_areNoBadCommandLines() throws Exception {
     HttpServer refusing =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     refusing.createContext(
@@ -38,7 +36,7 @@ class ReleasedAdminLinesTest {
     refusing.start();
     try {
       String node = "http://127.0.0.1:" + refusing.getAddress().getPort();
-      for (String line : Released.lines("admin-lines-" + release + ".txt")) {
+      for (String line : Released.ofLastRelease("admin-lines")) {
         List<String> arguments =
             Stream.of(line.split(" ", -1))
                 .map(word -> word.replace("NODE", node).replace("DIR", directory.toString()))

@@ -1,14 +1,23 @@
 package org.raftactors.examples.released;
 
+import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The types of {@link ApiList}, which programs may use, as a list of their signatures. */
 final class ReleasedApi {
+
+  private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`]+`");
+  private static final Pattern CALL = Pattern.compile("(\\w+)\\(");
 
   private ReleasedApi() {}
 
@@ -39,16 +48,27 @@ final class ReleasedApi {
         Stream.of(type), Stream.of(type.getDeclaredClasses()).flatMap(ReleasedApi::withNested));
   }
 
-  /** A readable list: a line for each type, and indented below it what the type declares. */
-  static List<String> describe() {
+  /** Returns a line for each type, and indented below it the members that the manual names. */
+  static List<String> describe() throws IOException {
+    Set<String> words = new HashSet<>();
+    for (Path page : ApiList.manual()) {
+      CODE.matcher(Files.readString(page))
+          .results()
+          .forEach(code -> words.addAll(List.of(code.group().split("\\W+", -1))));
+    }
     List<String> lines = new ArrayList<>();
     for (Class<?> type : types()) {
       lines.add(Signatures.head(type));
       Set<String> members = Signatures.declared(type);
       members.removeAll(Signatures.marked(type));
-      members.forEach(line -> lines.add("  " + line));
+      members.stream().filter(line -> isShown(line, words)).forEach(line -> lines.add("  " + line));
     }
     return lines;
+  }
+
+  private static boolean isShown(String member, Set<String> words) {
+    Matcher call = CALL.matcher(member);
+    return member.startsWith(Signatures.ABSTRACT) || !call.find() || words.contains(call.group(1));
   }
 
   /** Breaks of released programs, each told in a line; empty if there are none. */
@@ -89,8 +109,9 @@ final class ReleasedApi {
         breaks.add(name + " lacks '" + member + "'");
       }
     }
+    boolean isImplemented = members.stream().anyMatch(each -> each.startsWith(Signatures.ABSTRACT));
     for (String member : Signatures.declared(type)) {
-      if (member.startsWith(Signatures.ABSTRACT) && !members.contains(member)) {
+      if (isImplemented && member.startsWith(Signatures.ABSTRACT) && !members.contains(member)) {
         breaks.add(name + " has '" + member + "', which no released implementation has");
       }
     }

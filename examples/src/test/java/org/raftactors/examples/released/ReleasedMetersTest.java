@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
@@ -92,13 +91,12 @@ class ReleasedMetersTest {
         .note("runner", new ProjectionDelays.Report("orders", "", 0, "", false));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
-  void releasedMeters_haveExactlyTheirLabels(String release) throws IOException {
-    assertThat(MeterLabels.breaks(Released.lines("meters-" + release + ".txt"), ofALeader))
+  @Test
+  void releasedMeters_haveExactlyTheirLabels() throws IOException {
+    assertThat(MeterLabels.breaks(Released.ofLastRelease("meters"), ofALeader))
         .as("breaks of released programs; add a new meter beside the old one")
         .isEmpty();
-    assertThat(MeterLabels.breaks(Released.lines("client-meters-" + release + ".txt"), ofAClient))
+    assertThat(MeterLabels.breaks(Released.ofLastRelease("client-meters"), ofAClient))
         .as("breaks in a client without a replica")
         .isEmpty();
   }

@@ -15,15 +15,8 @@ final class ReleasedSettings {
     return describe("raft-actors", "kv", "pekko.coordinated-shutdown.reason-overrides");
   }
 
-  /** The serialization bindings, which applications may have copied. */
-  static List<String> bindings() {
-    return describe("pekko.actor.serialization-bindings").stream()
-        .filter(line -> line.contains("org.raftactors"))
-        .toList();
-  }
-
   private static List<String> describe(String... sections) {
-    Config all = ConfigFactory.load();
+    Config all = ConfigFactory.load().withoutPath("raft-actors.cbor-names");
     return Stream.of(sections)
         .flatMap(
             section ->

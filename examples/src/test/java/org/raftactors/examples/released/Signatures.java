@@ -6,7 +6,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.GenericDeclaration;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
@@ -17,8 +16,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /**
@@ -31,9 +28,6 @@ final class Signatures {
 
   private static final Set<String> OF_EVERY_OBJECT =
       Set.of("equals(Object)", "hashCode()", "toString()");
-
-  /** Enums whose constants are only passed to the library, so each release may add some. */
-  private static final Set<Class<?>> CATALOGUES = Set.of(Counter.class, Distribution.class);
 
   private Signatures() {}
 
@@ -59,18 +53,8 @@ final class Signatures {
   /** Lines of the type itself, sorted: its members, permitted subtypes and supertypes. */
   static Set<String> declared(Class<?> type) {
     Set<String> lines = new TreeSet<>();
-    if (CATALOGUES.contains(type)) {
-      Arrays.stream(type.getEnumConstants()).forEach(each -> lines.add("constant " + each));
-    } else if (type.isEnum()) {
+    if (type.isEnum()) {
       lines.add("constants " + Arrays.toString(type.getEnumConstants()));
-    }
-    if (type.isRecord()) {
-      // A record pattern names every component, so a released record cannot grow.
-      lines.add(
-          Arrays.stream(type.getRecordComponents())
-              .map(RecordComponent::getName)
-              .collect(Collectors.joining(", ", "components ", ""))
-              .strip());
     }
     if (type.isSealed()) {
       lines.add(

@@ -1,5 +1,6 @@
 /**
- * Promises to users of released versions: their programs, settings and command lines go on working.
+ * Guards of the two promises: what the manual of the last release shows keeps working, and what any
+ * release has stored opens whole.
  */
 @NullMarked
 package org.raftactors.examples.released;

@@ -159,7 +159,7 @@ class AdminRoutesTest {
   }
 
   private static List<String> released() throws IOException {
-    String file = "/released/answers-0.1.0.txt";
+    String file = "/released/answers-0.8.0.txt";
     try (InputStream stream =
         Objects.requireNonNull(AdminRoutesTest.class.getResourceAsStream(file), file)) {
       return new String(stream.readAllBytes(), StandardCharsets.UTF_8)
