@@ -26,6 +26,7 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.Threads;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -301,9 +302,7 @@ public final class Security implements Extension {
 
   private void keepRefreshing() {
     if (refreshing.compareAndSet(false, true)) {
-      Thread thread = new Thread(this::refreshUntilStopped, "raft-security");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.daemon("raft-security", this::refreshUntilStopped).start();
     }
   }
 

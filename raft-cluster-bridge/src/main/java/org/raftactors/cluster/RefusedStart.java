@@ -16,6 +16,7 @@ import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RefusalSettings;
 import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.internal.support.process.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,8 +84,8 @@ final class RefusedStart {
     if (how.getBoolean("exit-jvm")) {
       int code =
           passing ? system.settings().config().getInt(PASSING_CODE) : how.getInt("exit-code");
-      Thread exit = new Thread(() -> exit(system, code), "raft-node-exit");
-      // A thread inherits this from its creator. As a daemon, it would let the process end with 0.
+      Thread exit = Threads.daemon("raft-node-exit", () -> exit(system, code));
+      // As a daemon, it would let the process end with 0.
       exit.setDaemon(false);
       EXITS.add(exit);
       exit.start();

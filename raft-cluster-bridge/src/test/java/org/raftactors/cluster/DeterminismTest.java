@@ -35,6 +35,7 @@ class DeterminismTest {
   private static final List<String> NOT_SIMULATED =
       List.of(
           "internal.support.process.RealProcess", // the production side of the seam
+          "internal.support.process.Threads", // makes the threads of that side
           "testkit", // the simulators themselves
           "cluster.testkit",
           "planted", // test code from a jar, which ArchUnit takes for main code
@@ -87,6 +88,7 @@ class DeterminismTest {
               FUTURE + ".(orTimeout|completeOnTimeout|delayedExecutor)",
               FUTURE + ".get\\(long",
               "java.lang.Thread.(<init>|sleep|join)",
+              "org.raftactors.internal.support.process.Threads.(daemon|timer)",
               "java.util.Timer.",
               "java.util.concurrent.(Executors.|TimeUnit.sleep|CountDownLatch.await)",
               "java.util.concurrent.locks.LockSupport.park"),

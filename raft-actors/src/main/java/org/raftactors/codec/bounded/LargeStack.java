@@ -94,7 +94,8 @@ public enum LargeStack {
     private @Nullable Throwable failure;
 
     Worker(long stackBytes, Supplier<T> work) {
-      super(null, null, "raft-deep-value", stackBytes);
+      super(null, null, "raft-deep-value", stackBytes, /* inheritThreadLocals= */ false);
+      setContextClassLoader(currentThread().getContextClassLoader());
       this.work = work;
       setDaemon(true);
     }

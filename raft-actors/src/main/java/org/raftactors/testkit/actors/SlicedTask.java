@@ -6,6 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * A task that may be interrupted by everything else, as those of real threads are. It has a thread
@@ -31,12 +32,7 @@ public final class SlicedTask {
   private static final ThreadLocal<@Nullable SlicedTask> CURRENT = new ThreadLocal<>();
 
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "simulated-blocking-thread");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> Threads.daemon("simulated-blocking-thread", task));
 
   private final EventLoop loop;
   private final Runnable task;

@@ -23,6 +23,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * Lets one thread accept and serve the connections of Vert.x. A thread that only accepts would pass
@@ -37,8 +38,9 @@ final class SharedThread extends NioTransport {
   private static final int ACCEPTED_PER_PASS = 8;
 
   final CompletableFuture<ServerChannel> listener = new CompletableFuture<>();
+  private final ThreadFactory ofNetty = new DefaultThreadFactory("raft-http");
   final EventLoopGroup thread =
-      new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("raft-http"), ioHandlerFactory());
+      new MultiThreadIoEventLoopGroup(1, this::newThread, ioHandlerFactory());
   private final Consumer<Channel> accepted;
 
   /** The function gets each new connection, when Vert.x has added its handlers. */
@@ -46,12 +48,17 @@ final class SharedThread extends NioTransport {
     this.accepted = accepted;
   }
 
+  private Thread newThread(Runnable work) {
+    return Threads.withoutLocals(() -> ofNetty.newThread(work));
+  }
+
   Vertx newVertx() {
     var options = new VertxOptions().setEventLoopPoolSize(1);
     options.getFileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
     var level = ResourceLeakDetector.getLevel();
     var transport = new TransportInternal("nio", true, null, this);
-    Vertx vertx = Vertx.builder().with(options).withTransport(transport).build();
+    Vertx vertx =
+        Threads.withoutLocals(Vertx.builder().with(options).withTransport(transport)::build);
     ResourceLeakDetector.setLevel(level); // Vert.x has switched it off for the whole process.
     return vertx;
   }

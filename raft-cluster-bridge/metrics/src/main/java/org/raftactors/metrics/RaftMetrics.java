@@ -4,11 +4,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.internal.support.process.Threads;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +43,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final Map<MeterRegistry, NodeMeters> bound = new HashMap<>();
-  private final ScheduledExecutorService refresher =
-      Executors.newSingleThreadScheduledExecutor(RaftMetrics::newThread);
+  private final ScheduledExecutorService refresher = Threads.timer("raft-metrics");
 
   private RaftMetrics(ActorSystem<?> system) {
     this.system = system;
@@ -61,12 +60,6 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
     RaftMetrics metrics = new RaftMetrics(system);
     var unused = system.getWhenTerminated().thenRun(metrics::close);
     return metrics;
-  }
-
-  private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "raft-metrics");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**

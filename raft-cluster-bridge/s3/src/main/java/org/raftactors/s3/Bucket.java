@@ -3,11 +3,10 @@ package org.raftactors.s3;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.Threads;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -20,7 +19,6 @@ import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
-import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 
 /**
  * Sends the requests of one store, from any thread. The SDK retries a request after throttling, an
@@ -122,7 +120,9 @@ final class Bucket {
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
         .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
         .overrideConfiguration(
-            all -> all.retryStrategy(retries()).scheduledExecutorService(timer()));
+            all ->
+                all.retryStrategy(retries())
+                    .scheduledExecutorService(Threads.timer("raft-s3-timer")));
   }
 
   /** Servers other than Amazon's rarely have a host name for each bucket. */
@@ -147,16 +147,5 @@ final class Bucket {
         // The XML parser hides that the connection broke in the middle of an answer.
         .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class)
         .build();
-  }
-
-  /** Makes the timer of the timeouts, whose thread ends a second after the last request. */
-  private static ScheduledThreadPoolExecutor timer() {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(
-            1, new ThreadFactoryBuilder().threadNamePrefix("raft-s3-timer").build());
-    timer.setKeepAliveTime(1, TimeUnit.SECONDS);
-    timer.allowCoreThreadTimeOut(true);
-    timer.setRemoveOnCancelPolicy(true);
-    return timer;
   }
 }

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
+import org.raftactors.internal.support.process.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ApplicationArguments;
@@ -28,7 +28,6 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.Ordered;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Ties a node to Spring's life cycle. The node starts before the web server, and stops after it,
@@ -59,9 +58,7 @@ final class NodeRunner implements SmartLifecycle, ApplicationRunner, Ordered {
     this.node = node;
     this.start = start;
     this.terminated = system.getWhenTerminated().toCompletableFuture();
-    var threads = new CustomizableThreadFactory("raft-health-");
-    threads.setDaemon(true);
-    this.checks = Executors.newSingleThreadScheduledExecutor(threads);
+    this.checks = Threads.timer("raft-health");
   }
 
   @Override

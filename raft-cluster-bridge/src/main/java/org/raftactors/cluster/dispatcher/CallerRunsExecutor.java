@@ -5,7 +5,7 @@ import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.apache.pekko.dispatch.MonitorableThreadFactory;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * The executor of the dispatcher of the partitions' journal, which saves two changes of thread for
@@ -25,10 +25,7 @@ public final class CallerRunsExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
-    ThreadFactory threads =
-        factory instanceof MonitorableThreadFactory named
-            ? named.withName(named.name() + "-" + id)
-            : factory;
+    ThreadFactory threads = Threads.OfDispatcher.named(id, factory);
     return () -> new CallerRunsPool(threads);
   }
 }

@@ -11,11 +11,11 @@ import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.internal.support.loop.Loops;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * The executor of a dispatcher whose other actors go on while some hang in a call. Named in the
@@ -44,10 +44,7 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory factory) {
-    if (!(factory instanceof MonitorableThreadFactory named)) {
-      throw new IllegalArgumentException("no factory of fork-join threads: " + factory);
-    }
-    MonitorableThreadFactory threads = named.withName(named.name() + "-" + id);
+    var threads = Threads.OfDispatcher.named(id, factory);
     int parallelism =
         Internals.poolSize(
             config.getInt("parallelism-min"),
@@ -59,7 +56,7 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
         id.equals(NodeSettings.DISPATCHER)
             ? NodeSettings.loops(system.config()).orElse(Math.max(1, parallelism / 2))
             : 0;
-    ThreadFactory loopThreads = threads.withName(threads.name() + "-loop");
+    ThreadFactory loopThreads = Threads.OfDispatcher.named(id + "-loop", factory);
     return loops == 0
         ? pool
         : () ->

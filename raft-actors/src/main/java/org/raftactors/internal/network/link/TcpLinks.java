@@ -21,6 +21,7 @@ import org.raftactors.internal.network.remoting.Congestion;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.Threads;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
@@ -106,13 +107,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       server.close();
       throw e;
     }
-    daemon(loop, "raft-links-" + address.port()).start();
-  }
-
-  private static Thread daemon(Runnable body, String name) {
-    Thread thread = new Thread(body, name);
-    thread.setDaemon(true);
-    return thread;
+    Threads.daemon("raft-links-" + address.port(), loop).start();
   }
 
   @Override
@@ -205,7 +200,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       return offered;
     }
     if (ownLoop == null) {
-      ownLoop = new Loops(1, body -> daemon(body, "raft-links-in-" + address.port()));
+      ownLoop = new Loops(1, body -> Threads.daemon("raft-links-in-" + address.port(), body));
     }
     return ownLoop;
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -41,9 +42,14 @@ final class RealProcess extends ProcessEnvironment {
   private static final Executor POOL =
       new ForkJoinPool(
           Math.max(8, Runtime.getRuntime().availableProcessors()),
-          ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+          pool ->
+              Threads.withoutLocals(
+                  () -> ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool)),
           null,
           /* asyncMode= */ true);
+
+  /** The JDK's own timer keeps the thread-local values of whoever has used it first. */
+  private static final ScheduledExecutorService TIMER = Threads.timer("raft-timer");
 
   /** Loads the JVM's management classes only if they are needed. */
   private static final class Allocations {
@@ -113,18 +119,16 @@ final class RealProcess extends ProcessEnvironment {
   @Override
   @SuppressWarnings("NullAway") // null is the only value of Void
   public CompletableFuture<Void> timer(long delayNanos) {
-    CompletableFuture<Void> ofJdk = new CompletableFuture<>();
     CompletableFuture<Void> timer = new CompletableFuture<>();
-    var unusedEnd = ofJdk.thenRun(inContext(() -> timer.complete(null)));
-    var unusedRelease = timer.whenComplete((none, failure) -> ofJdk.complete(null));
-    var unused = ofJdk.completeOnTimeout(null, delayNanos, TimeUnit.NANOSECONDS);
+    var due =
+        TIMER.schedule(inContext(() -> timer.complete(null)), delayNanos, TimeUnit.NANOSECONDS);
+    var unused = timer.whenComplete((none, failure) -> due.cancel(false));
     return timer;
   }
 
   @Override
   public Runnable startThread(String name, Runnable work) {
-    Thread thread = new Thread(inContext(work), name);
-    thread.setDaemon(true);
+    Thread thread = Threads.daemon(name, inContext(work));
     thread.start();
     return thread::interrupt;
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.raftactors.PartitionId;
+import org.raftactors.internal.support.process.Threads;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -137,7 +138,8 @@ final class ExplainCommand {
       throws InterruptedException {
     Map<String, View> views = new LinkedHashMap<>();
     BlockingQueue<View> arrived = new ArrayBlockingQueue<>(addresses.size());
-    ExecutorService threads = Executors.newCachedThreadPool();
+    ExecutorService threads =
+        Executors.newCachedThreadPool(work -> Threads.daemon("raft-explain", work));
     try {
       for (String address : addresses) {
         views.put(

@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * Turns Ctrl-C into a failure of the calling thread's command. The process ends only when the
@@ -13,7 +14,7 @@ final class Interruption implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Thread command = Thread.currentThread();
-  private final Thread hook = new Thread(this::interrupt, "raft-admin-interruption");
+  private final Thread hook = Threads.daemon("raft-admin-interruption", this::interrupt);
   private volatile boolean hasCome;
 
   Interruption() {

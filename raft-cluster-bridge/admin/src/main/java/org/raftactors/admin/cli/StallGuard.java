@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * Ends a stream that gives nothing for too long: a node that stands still keeps its connections.
@@ -22,9 +23,7 @@ final class StallGuard extends FilterInputStream {
   StallGuard(InputStream in, Duration patience) {
     super(in);
     this.patience = patience.toNanos();
-    Thread watcher = new Thread(this::watch, "stall-guard");
-    watcher.setDaemon(true);
-    watcher.start();
+    Threads.daemon("stall-guard", this::watch).start();
   }
 
   private void watch() {

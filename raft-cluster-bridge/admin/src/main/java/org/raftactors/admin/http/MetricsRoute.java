@@ -12,6 +12,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * {@code GET /metrics}. Micrometer is loaded by the first scrape, so that a start does not pay for
@@ -45,9 +46,7 @@ final class MetricsRoute {
 
   /** The node's pools may be full of calls that hang, just when its metrics are needed. */
   private static void onOwnThread(Runnable scrape) {
-    Thread thread = new Thread(scrape, "raft-metrics-scrape");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.daemon("raft-metrics-scrape", scrape).start();
   }
 
   private HttpResponse scrape() {

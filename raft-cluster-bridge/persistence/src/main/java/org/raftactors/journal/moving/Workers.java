@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.Threads;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.MoveReport;
 import org.raftactors.journal.MoveReport.Problem;
@@ -48,7 +49,8 @@ final class Workers {
   /** Returns when all ids are done. If it throws, the threads are told to stop. */
   Tally run(int parallelism, Consumer<MoveReport> listener) {
     ExecutorService threads =
-        Executors.newFixedThreadPool(parallelism, work -> new Thread(work, "raft-journal-" + name));
+        Executors.newFixedThreadPool(
+            parallelism, work -> Threads.daemon("raft-journal-" + name, work));
     try {
       listener.accept(tally.report(Optional.empty()));
       for (int i = 0; i < parallelism; i++) {

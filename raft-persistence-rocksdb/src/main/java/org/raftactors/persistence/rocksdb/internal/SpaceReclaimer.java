@@ -19,6 +19,7 @@ import org.raftactors.persistence.rocksdb.internal.database.Database;
 import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
 import org.raftactors.persistence.rocksdb.internal.database.PersistenceIdChunk;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.files.StoreThreads;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
 import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
@@ -82,11 +83,7 @@ final class SpaceReclaimer {
     this.enoughBytes = settings.reclaimAfter();
     this.thread =
         Executors.newSingleThreadExecutor(
-            task -> {
-              Thread daemon = new Thread(task, "rocksdb-reclaim-" + settings.directory());
-              daemon.setDaemon(true);
-              return daemon;
-            });
+            task -> StoreThreads.daemon("rocksdb-reclaim-" + settings.directory(), task));
   }
 
   /** Handles of column families belong to one opening: what was gathered before is dropped. */

@@ -36,6 +36,7 @@ import org.raftactors.persistence.rocksdb.internal.database.StoreMemory;
 import org.raftactors.persistence.rocksdb.internal.files.FreeSpace;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.files.StoreThreads;
 import org.raftactors.persistence.rocksdb.internal.files.TornEnds;
 import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
 import org.slf4j.Logger;
@@ -98,10 +99,9 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
     this.reclaimer = new SpaceReclaimer(settings, counters);
     StoreWriter rounds = new StoreWriter(this);
     this.loops = rounds.loops();
-    this.writer = new Thread(rounds, "rocksdb-writer-" + settings.directory());
     // All that counts is synced before it is acknowledged: the thread need not keep the process
     // alive.
-    writer.setDaemon(true);
+    this.writer = StoreThreads.daemon("rocksdb-writer-" + settings.directory(), rounds);
   }
 
   /** Starts the writer, which opens the database at once. */

@@ -17,6 +17,7 @@ import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.files.StoreThreads;
 import org.raftactors.persistence.rocksdb.internal.format.Batch;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
@@ -233,8 +234,7 @@ public final class Database implements AutoCloseable {
     if (opened != null) {
       segments = opened;
       events = opened.events();
-      keeper = new Thread(opened.keeper()::run, "rocksdb-segments-" + directory);
-      keeper.setDaemon(true);
+      keeper = StoreThreads.daemon("rocksdb-segments-" + directory, opened.keeper()::run);
       opened.log().wakes(keeper);
       keeper.start();
     }

@@ -7,6 +7,7 @@ import org.raftactors.persistence.rocksdb.internal.files.OwnerOnly;
 import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.files.StoreThreads;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.segments.LocalFiles;
 import org.raftactors.persistence.rocksdb.internal.segments.SegmentKeeper;
@@ -52,8 +53,7 @@ public final class Headroom implements SegmentKeeper.Room {
     this.rocks = database.rocks();
     this.settings = settings;
     this.fileSize = DatabaseOptions.fileSize(settings);
-    this.thread = new Thread(this::run, "rocksdb-headroom-" + settings.directory());
-    thread.setDaemon(true);
+    this.thread = StoreThreads.daemon("rocksdb-headroom-" + settings.directory(), this::run);
   }
 
   /**
