@@ -7,11 +7,16 @@ import static org.raftactors.cluster.fixtures.ManualControl.granted;
 import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,8 +36,10 @@ import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.fixtures.Tally;
+import org.raftactors.cluster.internal.client.projection.Runner;
 import org.raftactors.cluster.scenarios.streams.MemoryOffsets.Fault;
 import org.raftactors.monitoring.LogText;
+import org.slf4j.LoggerFactory;
 
 /** The runner of projections on one node with two partitions. */
 @Tag("release")
@@ -184,6 +191,40 @@ class RaftProjectionTest {
     done(first.stop());
     write("k", 1);
     awaitAllInOrder();
+  }
+
+  @Test
+  void runner_warnsOfARival_unlessItsOffsetWasDeleted() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Runner.class);
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    var log =
+        new AppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            lines.add(event.getFormattedMessage());
+          }
+        };
+    log.start();
+    logger.addAppender(log);
+    try {
+      up();
+      start();
+      write("k", 1);
+      awaitAllInOrder();
+      String earlier = store.offset();
+
+      store.overwrite("");
+      write("k", 1);
+      await().atMost(LONG).until(() -> store.data().contains("k=1"));
+      assertThat(lines).noneMatch(line -> line.contains("another runner"));
+
+      store.overwrite(earlier);
+      write("k", 1);
+      await().atMost(LONG).until(() -> store.data().contains("k=2"));
+      assertThat(lines).anyMatch(line -> line.contains("another runner"));
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test

@@ -106,6 +106,9 @@ public final class Runner {
   private String stored = "";
   private boolean mustLoad = true;
 
+  /** True if the last commit has found another offset than it expected. */
+  private boolean wasRefused;
+
   /** What a group has said about itself, and the epoch in which it was asked. */
   private @Nullable ClusterMarks groupMarks;
 
@@ -325,6 +328,14 @@ public final class Runner {
     page = null;
     Offset found = Offset.parse(text);
     marks().check(found.clusters());
+    if (wasRefused && !text.isEmpty()) { // An offset that is gone was deleted for a rebuild.
+      throttled.warn(
+          "another runner has advanced projection {}, so this runner skips those commands."
+              + " That is harmless while a runner moves to another process. If it goes on,"
+              + " check that no other program has a projection with this name",
+          setup.name());
+    }
+    wasRefused = false;
     if (!text.equals(stored)) {
       feeds.clear();
       moved(rows == null ? found.withoutRows() : found, text);
@@ -346,11 +357,7 @@ public final class Runner {
             done.run();
             moved(next, text);
           } else {
-            throttled.warn(
-                "another runner has advanced projection {}, so this runner skips those commands."
-                    + " That is harmless while a runner moves to another process. If it goes on,"
-                    + " check that no other program has a projection with this name",
-                setup.name());
+            wasRefused = true;
             pause();
           }
         });
