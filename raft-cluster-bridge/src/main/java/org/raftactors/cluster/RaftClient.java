@@ -164,7 +164,17 @@ public final class RaftClient<C, Q, R> {
    * @param command the command, encoded on the calling thread
    */
   public CompletionStage<ProposalResult<R>> propose(C command) {
-    return propose(keys().ofCommand(command), command);
+    return propose(command, host.deadline());
+  }
+
+  /**
+   * {@return the outcome of a command that is proposed under the key that the codecs name}
+   *
+   * @param command the command, encoded on the calling thread
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   */
+  public CompletionStage<ProposalResult<R>> propose(C command, Duration within) {
+    return propose(keys().ofCommand(command), command, within);
   }
 
   /**
@@ -526,7 +536,18 @@ public final class RaftClient<C, Q, R> {
    * @param level required freshness of the answer
    */
   public CompletionStage<ReadResult<R>> read(Q query, ReadLevel level) {
-    return read(keys().ofQuery(query), query, level);
+    return read(query, level, host.deadline());
+  }
+
+  /**
+   * {@return the answer to a query that is read under the key that the codecs name}
+   *
+   * @param query the query, encoded on the calling thread
+   * @param level required freshness of the answer
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   */
+  public CompletionStage<ReadResult<R>> read(Q query, ReadLevel level, Duration within) {
+    return read(keys().ofQuery(query), query, level, within);
   }
 
   /**

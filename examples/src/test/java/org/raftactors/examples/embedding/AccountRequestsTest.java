@@ -210,6 +210,11 @@ class AccountRequestsTest {
     CompletionStage<ReadResult<Result>> current = client.read("heidi", ReadLevel.LINEARIZABLE);
     // #read
     assertThat(get(current)).isInstanceOf(ReadResult.Answered.class);
+    // #deadline
+    CompletionStage<ReadResult<Result>> patient =
+        client.read("heidi", ReadLevel.LINEARIZABLE, Duration.ofSeconds(20));
+    // #deadline
+    assertThat(get(patient)).isInstanceOf(ReadResult.Answered.class);
     // #stale
     CompletionStage<ReadResult<Result>> recent =
         client.read("heidi", ReadLevel.stale(Duration.ofSeconds(5)));
