@@ -29,10 +29,6 @@ public final class Stock implements StateMachine<Stock.Add, String, Long> {
   public static final Codecs<Add, String, Long> CODECS =
       Codecs.of(Add.class, String.class, Long.class).withKeys(Add::article, article -> article);
 
-  private record State(Map<String, Long> pieces) {}
-
-  private static final Codec<State> STATE = Codec.of(State.class);
-
   // #divisible
   private final Map<String, Long> pieces = new TreeMap<>();
 
@@ -68,6 +64,10 @@ public final class Stock implements StateMachine<Stock.Add, String, Long> {
   }
 
   // #snapshot
+  private record State(Map<String, Long> pieces) {}
+
+  private static final Codec<State> STATE = Codec.of(State.class);
+
   @Override
   public SnapshotView snapshot() {
     return SnapshotView.of(STATE.encode(new State(pieces)));

@@ -69,7 +69,8 @@ final class SettingMistakes {
         "pekko.persistence.journal.plugin is empty, because no include file of the replicated"
             + " journal has taken effect. "
             + remedy
-            + ".");
+            + ". This concerns only persistent actors of your own, because the replicas of a"
+            + " group or node do not use that journal.");
   }
 
   private void checkModeOfNodes() {
