@@ -87,11 +87,21 @@ final class CallSchedule {
     queues.add(queue);
   }
 
-  /** Its running attempts go on. */
+  /**
+   * On a node, its running attempts go on, because their outcomes reach the next leader. In a group
+   * they do not, so the next leader must not wait for these attempts, nor for their places.
+   */
   void close(CallQueue queue) {
     queue.isClosed = true;
     queues.remove(queue);
-    select(job -> job.queue == queue && job.line != null).forEach(this::forget);
+    boolean isOfGroup = !queue.sweep.isOfNode();
+    select(job -> job.queue == queue && (job.line != null || isOfGroup)).forEach(this::forget);
+    if (isOfGroup && queue.running > 0) {
+      Runnable interrupt =
+          () ->
+              queue.runner.interrupt(job -> job.queue == queue, job -> "its leadership has ended");
+      var unused = environment.after(Attempts.TIME_TO_END.toNanos(), interrupt);
+    }
   }
 
   List<Job> select(Predicate<Job> which) {

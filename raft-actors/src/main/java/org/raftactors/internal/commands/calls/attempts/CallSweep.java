@@ -117,7 +117,7 @@ public final class CallSweep implements StoredCalls.Listener {
     }
   }
 
-  /** Starts no more attempts. Those that run go on, and their outcomes are still sent. */
+  /** Starts no more attempts. {@link CallSchedule#close} says what becomes of the others. */
   public void close() {
     if (!isClosed) {
       isClosed = true;

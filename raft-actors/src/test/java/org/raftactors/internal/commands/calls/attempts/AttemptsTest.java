@@ -495,7 +495,45 @@ class AttemptsTest {
   }
 
   @Test
-  void attemptOfAnEarlierLeadership_isRepeatedOnlyIfItFails() {
+  void attemptOfAGroupsEarlierLeader_isCancelledAfterThreeSecondsAndDecidesNothing() {
+    partition = partition(2, 1);
+    CompletableFuture<String> hanging = new CompletableFuture<>();
+    provider = key -> hanging;
+    partition.lead().call(CHARGE, "a");
+    time.pass(1);
+    provider = key -> completedFuture("second");
+    partition.lead();
+
+    time.pass(Duration.ofMillis(2_999));
+    assertThat(hanging).isNotDone();
+    time.pass(2);
+    assertThat(hanging).isCancelled();
+    assertThat(partition.outcomes).containsExactly("second");
+  }
+
+  @Test
+  void attemptOfAGroupsDeposedLeader_delaysNoSuccessor_ifItIgnoresItsCancellation() {
+    CompletableFuture<String> hanging = new CompletableFuture<>();
+    provider = key -> hanging.minimalCompletionStage();
+    partition.lead().call(CHARGE, "a");
+    time.pass(1);
+    provider = AttemptsTest::refuse;
+    partition.depose();
+    time.pass(1);
+    partition.lead();
+    time.pass(5);
+    assertThat(tried).hasSizeGreaterThan(1);
+
+    hanging.complete("interrupted");
+    provider = key -> completedFuture("later");
+    time.pass(5);
+    assertThat(partition.outcomes).containsExactly("later");
+  }
+
+  @Test
+  void attemptOfANodesEarlierLeadership_isRepeatedOnlyIfItFails() {
+    partition.isOfNode = true;
+    attempts.holdNodeWhile(() -> false);
     provider = key -> key.equals("slow") ? time.answerIn(20_000, key) : hang();
     partition.lead().call(CHARGE, "slow");
     partition.call(CHARGE, "hangs");
