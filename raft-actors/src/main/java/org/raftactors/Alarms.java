@@ -17,15 +17,6 @@ import org.raftactors.internal.actor.shared.AlarmCounters;
 public record Alarms(long stateDifferences, long clockDifferences) {
 
   /**
-   * Without any of clocks.
-   *
-   * @param stateDifferences number of differences between states
-   */
-  public Alarms(long stateDifferences) {
-    this(stateDifferences, 0);
-  }
-
-  /**
    * The alarms of an actor system.
    *
    * @param system the actor system

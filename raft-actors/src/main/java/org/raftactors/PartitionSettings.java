@@ -1,7 +1,6 @@
 package org.raftactors;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.core.CoreSettings;
@@ -53,56 +52,6 @@ public record PartitionSettings(
 
   /** Path of the settings in the configuration. */
   static final String PATH = PartitionSection.PATH;
-
-  /**
-   * Settings with the defaults of {@code hosted-entries} and {@code kept-results-bytes}.
-   *
-   * @param core as the component of that name
-   * @param snapshotEveryBytes as the component of that name
-   * @param restartBackoffMin as the component of that name
-   * @param restartBackoffMax as the component of that name
-   * @param fetchTimeout as the component of that name
-   * @param journalPluginId as the component of that name
-   * @param snapshotPluginId as the component of that name
-   * @param readJournalPluginId as the component of that name
-   * @param stateMachineDispatcher as the component of that name
-   * @param snapshots as the component of that name
-   * @param compareStateEvery as the component of that name
-   * @param logRetention as the component of that name
-   * @param logReaders as the component of that name
-   */
-  public PartitionSettings(
-      CoreSettings core,
-      long snapshotEveryBytes,
-      Duration restartBackoffMin,
-      Duration restartBackoffMax,
-      Duration fetchTimeout,
-      String journalPluginId,
-      String snapshotPluginId,
-      String readJournalPluginId,
-      String stateMachineDispatcher,
-      SnapshotSettings snapshots,
-      long compareStateEvery,
-      SavedSnapshot.Retention logRetention,
-      int logReaders) {
-    this(
-        core,
-        snapshotEveryBytes,
-        restartBackoffMin,
-        restartBackoffMax,
-        fetchTimeout,
-        journalPluginId,
-        snapshotPluginId,
-        readJournalPluginId,
-        stateMachineDispatcher,
-        snapshots,
-        compareStateEvery,
-        logRetention,
-        logReaders,
-        false,
-        ConfigFactory.defaultReference(PartitionSettings.class.getClassLoader())
-            .getBytes(PATH + ".kept-results-bytes"));
-  }
 
   /**
    * The settings of an actor system.

@@ -111,7 +111,6 @@ class PartitionSettingsTest {
     "max-apply-backlog-bytes, 1 KiB, at least max-apply-batch-bytes",
     "tail-bytes, 1 KiB, at least max-append-bytes",
     "log-state-every-bytes, 1 KiB, at least max-write-bytes",
-    "snapshot-every-bytes, 1 KiB, at least max-write-bytes",
     "max-pending-reads, 0, at least 1",
     "max-uncommitted-batches, 0, at least 1",
     "read-journal-plugin-id, ' ', must be set",
@@ -125,14 +124,12 @@ class PartitionSettingsTest {
   }
 
   @Test
-  void formerKey_takesPrecedence_whenSet() {
+  void logStateEveryBytes_isReadOnlyUnderThatName() {
     assertThat(PartitionSettings.of(VALID).snapshotEveryBytes()).isEqualTo(16 << 20);
     assertThat(PartitionSettings.of(with("log-state-every-bytes", "2 MiB")).snapshotEveryBytes())
         .isEqualTo(2 << 20);
-    Config both =
-        with("log-state-every-bytes", "2 MiB")
-            .withValue(PATH + ".snapshot-every-bytes", ConfigValueFactory.fromAnyRef("3 MiB"));
-    assertThat(PartitionSettings.of(both).snapshotEveryBytes()).isEqualTo(3 << 20);
+    assertThatThrownBy(() -> PartitionSettings.of(with("snapshot-every-bytes", "3 MiB")))
+        .hasMessageContainingAll("snapshot-every-bytes is no setting", "log-state-every-bytes");
   }
 
   @Test

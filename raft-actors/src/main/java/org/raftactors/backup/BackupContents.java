@@ -16,16 +16,6 @@ import org.raftactors.core.log.LogPosition;
 public record BackupContents(BackupLabel label, List<Part> parts, Optional<BackupLayout> layout) {
 
   /**
-   * Contents of a backup of a cluster that was never reshaped.
-   *
-   * @param label of the backup
-   * @param parts one for each partition
-   */
-  public BackupContents(BackupLabel label, List<Part> parts) {
-    this(label, parts, Optional.empty());
-  }
-
-  /**
    * Copies the list.
    *
    * @param label of the backup

@@ -185,7 +185,12 @@ class RaftSerializerTest {
             List.of(Samples.ONE, Samples.TWO),
             List.of(),
             true,
-            List.of(new PartitionStatus.Peer(Samples.TWO, "REPLICATE", 8, 512)));
+            List.of(new PartitionStatus.Peer(Samples.TWO, "REPLICATE", 8, 512)),
+            0,
+            Optional.empty(),
+            false,
+            0,
+            false);
     List<Object> messages =
         List.of(
             new Describe(statusTo),

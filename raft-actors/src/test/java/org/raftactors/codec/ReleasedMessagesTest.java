@@ -102,7 +102,12 @@ class ReleasedMessagesTest {
             List.of(Samples.ONE, Samples.TWO),
             List.of(),
             true,
-            List.of(new PartitionStatus.Peer(Samples.TWO, "REPLICATE", 5, 99)));
+            List.of(new PartitionStatus.Peer(Samples.TWO, "REPLICATE", 5, 99)),
+            0,
+            Optional.empty(),
+            false,
+            0,
+            false);
     List<Object> all =
         new ArrayList<>(
             List.of(

@@ -43,7 +43,10 @@ class TailLimitTest {
           MOST,
           MOST,
           100,
-          1);
+          1,
+          Long.MAX_VALUE,
+          0,
+          1_000_000_000);
 
   private final RaftLog log = RaftLog.empty(BASE);
 

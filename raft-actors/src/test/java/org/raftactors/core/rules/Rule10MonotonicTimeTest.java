@@ -45,7 +45,10 @@ class Rule10MonotonicTimeTest {
           1,
           1,
           1,
-          1);
+          1,
+          Long.MAX_VALUE,
+          0,
+          1_000_000_000);
 
   /** Draws the lowest value of a range, and notes the range. */
   private static final class RecordingRandom implements RandomGenerator {

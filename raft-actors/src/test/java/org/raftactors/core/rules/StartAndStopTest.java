@@ -59,7 +59,10 @@ class StartAndStopTest {
           1 << 20,
           1 << 20,
           100,
-          1);
+          1,
+          Long.MAX_VALUE,
+          0,
+          1_000_000_000);
 
   private final List<Effect> effects = new ArrayList<>();
 

@@ -46,7 +46,9 @@ final class ScriptSettings {
                 number("tailBytes", 1_000_000),
                 (int) number("maxPendingReads", 100),
                 (int) number("maxUncommittedBatches", 2),
-                nanos(text("applyStallTimeout", "1000000ms")))
+                nanos(text("applyStallTimeout", "1000000ms")),
+                0,
+                1_000_000_000)
             .withLease(nanos(text("leaseDuration", "0ms")));
     if (!overrides.isEmpty()) {
       throw new IllegalArgumentException("no settings are called " + overrides.keySet());

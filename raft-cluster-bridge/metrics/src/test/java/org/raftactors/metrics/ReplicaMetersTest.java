@@ -73,7 +73,12 @@ class ReplicaMetersTest {
             List.of(SELF),
             List.of(),
             true,
-            peers);
+            peers,
+            0,
+            Optional.empty(),
+            false,
+            0,
+            false);
     meters.update(
         List.of(
             new ReplicaSample(

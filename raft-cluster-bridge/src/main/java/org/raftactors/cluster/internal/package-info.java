@@ -16,10 +16,6 @@
  * </ul>
  *
  * <p>The package {@code work} belongs to the API, and uses none of these layers.
- *
- * <p>The source folder {@code src/main/old-names} keeps the former names of moved types, as empty
- * interfaces that nothing implements. An application may have copied the serialization bindings of
- * an earlier release, and Pekko does not start if a binding names a missing class.
  */
 @InternalApi
 @NullMarked

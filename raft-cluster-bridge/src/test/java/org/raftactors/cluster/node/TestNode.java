@@ -217,7 +217,12 @@ public final class TestNode {
         spec.initialVoters(),
         List.of(),
         true,
-        List.of());
+        List.of(),
+        0,
+        Optional.empty(),
+        false,
+        0,
+        false);
   }
 
   /** The number of members of this node's Pekko cluster that are up or joining. */

@@ -1,7 +1,5 @@
 package org.raftactors.persistence.rocksdb;
 
-import java.util.List;
-
 /**
  * Figures of a store since it was created in this actor system; meant for metrics. The figures are
  * read one after the other, so they may be a few operations apart.
@@ -45,61 +43,4 @@ public record RocksDbCounters(
     long queuedBytes,
     WriteTimes writeTimes,
     long diskFreeBytes,
-    long diskTotalBytes) {
-
-  /**
-   * Figures without durations and disk space.
-   *
-   * @param batches as above
-   * @param syncs as above
-   * @param writes as above
-   * @param records as above
-   * @param bytes as above
-   * @param writeNanos as above
-   * @param slowestWriteNanos as above
-   * @param currentWriteNanos as above
-   * @param failedBatches as above
-   * @param reopens as above
-   * @param refusedWrites as above
-   * @param replayedRecords as above
-   * @param reclaims as above
-   * @param queuedWrites as above
-   * @param queuedBytes as above
-   */
-  public RocksDbCounters(
-      long batches,
-      long syncs,
-      long writes,
-      long records,
-      long bytes,
-      long writeNanos,
-      long slowestWriteNanos,
-      long currentWriteNanos,
-      long failedBatches,
-      long reopens,
-      long refusedWrites,
-      long replayedRecords,
-      long reclaims,
-      long queuedWrites,
-      long queuedBytes) {
-    this(
-        batches,
-        syncs,
-        writes,
-        records,
-        bytes,
-        writeNanos,
-        slowestWriteNanos,
-        currentWriteNanos,
-        failedBatches,
-        reopens,
-        refusedWrites,
-        replayedRecords,
-        reclaims,
-        queuedWrites,
-        queuedBytes,
-        new WriteTimes(List.of(), 0, 0, 0),
-        0,
-        0);
-  }
-}
+    long diskTotalBytes) {}

@@ -42,7 +42,7 @@ public final class PartitionSection {
   private PartitionSettings read() {
     return new PartitionSettings(
         readCore(),
-        in.size(logStateKey(), 1),
+        in.size("log-state-every-bytes", 1),
         duration("restart-backoff-min"),
         duration("restart-backoff-max"),
         duration("fetch-timeout"),
@@ -60,13 +60,6 @@ public final class PartitionSection {
         in.number("log-readers"),
         in.flag("hosted-entries"),
         in.size("kept-results-bytes", 0));
-  }
-
-  /** The former name counts where it is set. */
-  private String logStateKey() {
-    boolean isFormer = !in.text("snapshot-every-bytes").isBlank();
-    in.size("log-state-every-bytes", 1);
-    return isFormer ? "snapshot-every-bytes" : "log-state-every-bytes";
   }
 
   private SnapshotSettings readSnapshots() {
@@ -166,7 +159,7 @@ public final class PartitionSection {
         "at least log-kept-bytes");
     in.check(
         settings.snapshotEveryBytes() >= core.maxWriteBytes(),
-        logStateKey(),
+        "log-state-every-bytes",
         "at least max-write-bytes");
     SnapshotSettings snapshots = settings.snapshots();
     in.check(

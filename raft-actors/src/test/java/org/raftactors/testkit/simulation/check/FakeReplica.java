@@ -40,7 +40,10 @@ final class FakeReplica implements ReplicaView {
           1 << 20,
           1 << 20,
           100,
-          1);
+          1,
+          Long.MAX_VALUE,
+          0,
+          1_000_000_000);
 
   private final ReplicaId id;
   private final Configuration configuration;

@@ -89,7 +89,9 @@ final class Swarm {
         oneIn(2) ? PLENTY : Math.max(payload + ENTRY_OVERHEAD, random.nextInt(10 * payload)),
         tiny ? 1 + random.nextInt(5) : 1_000,
         1 + (int) (timeoutMin % 3), // not drawn: other draws stay what they were
-        timeoutMin * (1 + timeoutMin % 5 * 3));
+        timeoutMin * (1 + timeoutMin % 5 * 3),
+        0,
+        1_000_000_000);
   }
 
   /** A limit: ample, or of a few entries, down to one. */

@@ -212,7 +212,12 @@ public final class FakeNode implements OperatedNode {
                 voters,
                 List.of(),
                 true,
-                List.of(new PartitionStatus.Peer(voters.get(1), "REPLICATE", 7, 0)))));
+                List.of(new PartitionStatus.Peer(voters.get(1), "REPLICATE", 7, 0)),
+                0,
+                Optional.empty(),
+                false,
+                0,
+                false)));
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +44,7 @@ class BackupAndRestoreTest {
   @TempDir static Path source;
   private static Path backup = Path.of("");
   private static BackupContents contents =
-      new BackupContents(new BackupLabel("", "", Instant.EPOCH, 0, 0), List.of());
+      new BackupContents(new BackupLabel("", "", Instant.EPOCH, 0, 0), List.of(), Optional.empty());
   private static String clusterId = "";
 
   @TempDir Path directory;

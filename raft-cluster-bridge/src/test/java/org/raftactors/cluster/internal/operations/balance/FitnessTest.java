@@ -68,7 +68,12 @@ class FitnessTest {
             is.voters,
             List.of(),
             is.caughtUp,
-            List.of(new PartitionStatus.Peer(FOLLOWER, "REPLICATE", is.matched, 0)));
+            List.of(new PartitionStatus.Peer(FOLLOWER, "REPLICATE", is.matched, 0)),
+            0,
+            Optional.empty(),
+            false,
+            0,
+            false);
     Vitals vitals =
         new Vitals(
             is.machine,

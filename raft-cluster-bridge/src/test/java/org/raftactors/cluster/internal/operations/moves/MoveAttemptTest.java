@@ -43,7 +43,12 @@ class MoveAttemptTest {
         List.of(),
         List.of(),
         true,
-        List.of());
+        List.of(),
+        0,
+        Optional.empty(),
+        false,
+        0,
+        false);
   }
 
   private long choose(long now) {

@@ -35,7 +35,12 @@ class LeaderSightingsTest {
         VOTERS,
         List.of(),
         true,
-        List.of());
+        List.of(),
+        0,
+        Optional.empty(),
+        false,
+        0,
+        false);
   }
 
   private static Optional<Long> round(LeaderSightings sightings, long term, long asked, long now) {

@@ -62,7 +62,12 @@ class ReplayedMapTest {
         List.of(R1),
         List.of(),
         caughtUp,
-        List.of());
+        List.of(),
+        0,
+        Optional.empty(),
+        false,
+        0,
+        false);
   }
 
   /** The node goes by its initial map, and knows the level from its notes. */

@@ -90,7 +90,12 @@ class BackgroundStartsTest {
             List.of(),
             List.of(),
             false,
-            List.of());
+            List.of(),
+            0,
+            Optional.empty(),
+            false,
+            0,
+            false);
     for (int i = 0; i < intervals; i++) {
       starts.tick(() -> Collections.nCopies(electing, leaderless));
     }

@@ -45,7 +45,12 @@ class ConnectedMajorityTest {
         LongStream.of(voters).mapToObj(ReplicaId::new).toList(),
         List.of(),
         true,
-        List.of());
+        List.of(),
+        0,
+        Optional.empty(),
+        false,
+        0,
+        false);
   }
 
   @Test

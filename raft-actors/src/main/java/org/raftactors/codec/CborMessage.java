@@ -1,8 +1,0 @@
-package org.raftactors.codec;
-
-/**
- * The name that the serialization bindings of release 0.1.0 use for {@code
- * org.raftactors.CborMessage}. Nothing implements this interface. An application may have copied
- * those bindings, and Pekko does not start if a binding names a missing class.
- */
-interface CborMessage {}
