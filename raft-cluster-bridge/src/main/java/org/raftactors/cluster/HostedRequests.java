@@ -88,7 +88,7 @@ final class HostedRequests<C, R> {
     this.scope = HostedScope.BY_KEY;
     this.withTickets = engine.sender(gate, false);
     this.withIds = engine.sender(host.gates().forOwners(), false);
-    this.inOrder = engine.sender(gate, true).renewing();
+    this.inOrder = engine.sender(gate, true);
   }
 
   private HostedRequests(
@@ -483,10 +483,8 @@ final class HostedRequests<C, R> {
       return ResultDecoding.withoutResult(unanswered.result());
     } else if (end instanceof HostedEnd.Apart apart) {
       throw new KeysApartException(apart.first(), apart.other());
-    } else if (end instanceof HostedEnd.NotAllowed refused) {
-      throw new UpgradeRequiredException(refused.text());
     }
-    throw new SessionExpiredException();
+    throw new UpgradeRequiredException(((HostedEnd.NotAllowed) end).text());
   }
 
   private R result(HostedEnd.Answered answer) {

@@ -257,40 +257,6 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * Does what {@link #proposeOnce(String, Object, RequestId)} does.
-   *
-   * @param key decides about the partition
-   * @param command the command
-   * @param id names the request among those for this key
-   * @return the outcome
-   * @deprecated Use {@code proposeOnce}, whose name tells it from the calls that are unsafe to
-   *     retry. This method keeps working.
-   */
-  @Deprecated(since = "0.6.0")
-  @SuppressWarnings("InlineMeSuggester") // The library does not depend on that annotation.
-  public CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id) {
-    return proposeOnce(key, command, id);
-  }
-
-  /**
-   * Does what {@link #proposeOnce(String, Object, RequestId, Duration)} does.
-   *
-   * @param key decides about the partition
-   * @param command the command
-   * @param id names the request among those for this key
-   * @param within until when there must be an outcome
-   * @return the outcome
-   * @deprecated Use {@code proposeOnce}, whose name tells it from the calls that are unsafe to
-   *     retry. This method keeps working.
-   */
-  @Deprecated(since = "0.6.0")
-  @SuppressWarnings("InlineMeSuggester") // The library does not depend on that annotation.
-  public CompletionStage<ProposalResult<R>> propose(
-      String key, C command, RequestId id, Duration within) {
-    return proposeOnce(key, command, id, within);
-  }
-
-  /**
    * Proposes commands that are applied as one, once for their id, with the deadline of {@code
    * raft-actors.node.client.exactly-once}.
    *
@@ -345,23 +311,9 @@ public final class RaftClient<C, Q, R> {
    * Makes a session, whose commands are applied exactly once and in order. It renews itself, so it
    * can be kept as long as this client. Nothing is sent until its first command.
    *
-   * @return a new session, which never fails with {@link SessionExpiredException}
+   * @return a new session
    */
   public RaftSession<C, R> renewingSession() {
-    return new RaftSession<>(hosted, keys(), hosted.newSession().renewing());
-  }
-
-  /**
-   * Makes a session like {@link #renewingSession}, except that its expiry is final. Once the
-   * session has expired in any partition, all its further commands fail with {@link
-   * SessionExpiredException}.
-   *
-   * @return a new session
-   * @deprecated Use {@link #renewingSession}, which gives the same guarantees and survives a long
-   *     pause or outage. This method keeps working.
-   */
-  @Deprecated(since = "0.4.0")
-  public RaftSession<C, R> session() {
     return new RaftSession<>(hosted, keys(), hosted.newSession());
   }
 

@@ -24,17 +24,13 @@ import org.raftactors.cluster.internal.client.once.HostedSender;
  * partition, and further commands wait in the client.
  *
  * <p><b>Expiry.</b> A partition may forget a session that has not reached it for {@code
- * raft-actors.node.client.exactly-once.session-time-to-live}. A {@linkplain
- * RaftClient#renewingSession renewing session} then opens itself again in that partition, and
- * resends the commands that were certainly not applied, in their order. A command that may have
- * been applied ends as {@code Unknown}. For a session from the deprecated {@link
- * RaftClient#session}, expiry is final: its stages fail with {@link SessionExpiredException} from
- * then on. No session outlives its process; a request that must survive the process needs a {@link
- * RequestId}.
+ * raft-actors.node.client.exactly-once.session-time-to-live}. The session then opens itself again
+ * in that partition, and resends the commands that were certainly not applied, in their order. A
+ * command that may have been applied ends as {@code Unknown}. No session outlives its process; a
+ * request that must survive the process needs a {@link RequestId}.
  *
- * <p>A renewal takes up to two extra rounds of replication, and does not affect other partitions. A
- * final expiry affects all partitions. An idle session sends nothing, so it notices its expiry only
- * with its next command.
+ * <p>A renewal takes up to two extra rounds of replication, and does not affect other partitions.
+ * An idle session sends nothing, so it notices its expiry only with its next command.
  *
  * @param <C> commands
  * @param <R> results
@@ -123,11 +119,6 @@ public final class RaftSession<C, R> implements AutoCloseable {
   public CompletionStage<ProposalResult<List<R>>> proposeAll(
       List<String> keys, List<? extends C> commands, Duration within) {
     return hosted.touching(keys).proposeAll(open(), keys.get(0), commands, within);
-  }
-
-  /** {@return true once a request has found the session expired; never for a renewing session} */
-  public boolean isExpired() {
-    return sender.isExpired();
   }
 
   /**

@@ -77,21 +77,6 @@ public final class RequestId {
   }
 
   /**
-   * Makes an id whose repetitions get the first answer, whatever their commands are. <b>Another
-   * command with this id is not applied, although it ends as {@code Committed}.</b>
-   *
-   * @param id any text that is not empty
-   * @return the id
-   * @deprecated Use {@link #of(String, String)}, which detects that mistake. This method keeps
-   *     working. All attempts of a request must use the same method, or a retry fails with {@link
-   *     RequestIdReusedException} and applies nothing.
-   */
-  @Deprecated(since = "0.6.0")
-  public static RequestId of(String id) {
-    return new RequestId(id, 0);
-  }
-
-  /**
    * Makes an id whose repetitions fail with {@link RequestIdReusedException} if their content
    * differs. <b>Only the content is compared, and not the command</b>, so the content must include
    * everything that distinguishes two requests. A retry therefore succeeds even after a deployment

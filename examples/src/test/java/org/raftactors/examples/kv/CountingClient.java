@@ -20,10 +20,9 @@ import org.raftactors.cluster.RequestId;
 
 /**
  * A client without a replica that keeps incrementing a counter, and checks each sum. It also runs
- * with the classes of release 0.4.0. {@code /count} and {@code /stop} answer with the number of
- * increments, and {@code /raise/LEVEL} requests a format level.
+ * with the classes of an earlier release. {@code /count} and {@code /stop} answer with the number
+ * of increments, and {@code /raise/LEVEL} requests a format level.
  */
-@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 public final class CountingClient {
 
   private static final String KEY = "counted";
@@ -71,7 +70,7 @@ public final class CountingClient {
     }
     long next = count + 1;
     return client
-        .propose(KEY, new KvCommand.Add(KEY, 1), RequestId.of("count-" + next), PATIENCE)
+        .proposeOnce(KEY, new KvCommand.Add(KEY, 1), RequestId.of("count-" + next, ""), PATIENCE)
         .toCompletableFuture()
         .thenComposeAsync(
             outcome -> {

@@ -26,7 +26,6 @@ import org.raftactors.state.StateStore;
 /**
  * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.4.0.
  */
-@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 public final class SwitchingMember {
 
   private static volatile String trapped = "";
@@ -84,7 +83,7 @@ public final class SwitchingMember {
                         ? new Order(path[2], LedgerMember.OPENING, Optional.empty())
                         : new Order(path[2], 1, Optional.of(path[3]));
                 yield client
-                    .proposeOnce(order, RequestId.of(path[1]))
+                    .proposeOnce(order, RequestId.of(path[1], new byte[0]))
                     .toCompletableFuture()
                     .join()
                     .resultOrThrow();

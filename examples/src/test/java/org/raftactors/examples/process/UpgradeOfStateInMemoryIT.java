@@ -29,7 +29,7 @@ class UpgradeOfStateInMemoryIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FOURTH", "SIXTH"})
+  @EnumSource(names = "SIXTH")
   void cluster_keepsItsClientAndItsArchive_whileItIsUpgraded(EarlierRelease release)
       throws Exception {
     new RollingUpgrade(cluster, release, "").runWithClientAndArchive();

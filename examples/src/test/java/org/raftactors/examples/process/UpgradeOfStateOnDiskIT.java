@@ -27,7 +27,7 @@ class UpgradeOfStateOnDiskIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FIFTH", "EIGHTH"})
+  @EnumSource(names = "EIGHTH")
   void cluster_keepsItsClientAndItsArchive_whileItIsUpgraded(EarlierRelease release)
       throws Exception {
     new RollingUpgrade(cluster, release, "disk").runWithClientAndArchive();

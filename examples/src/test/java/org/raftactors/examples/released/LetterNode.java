@@ -23,7 +23,6 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -32,7 +31,6 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A cluster of one node, in which a key sends letters to a key of the other partition. */
-@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 final class LetterNode implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -124,7 +122,8 @@ final class LetterNode implements AutoCloseable {
   }
 
   private void run(String command) {
-    done(client.proposeOnce(command, RequestId.of(command.replace(' ', '-')))).resultOrThrow();
+    done(client.proposeOnce(command, Released.idWithoutContent(command.replace(' ', '-'))))
+        .resultOrThrow();
   }
 
   void awaitLetters(String letters) {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.raftactors.cluster.RequestId;
 
 /** Files that describe a release. Lines that begin with # are comments. */
 public final class Released {
@@ -55,6 +56,17 @@ public final class Released {
    */
   public static List<String> lines(String file) throws IOException {
     return text(file).lines().filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
+  }
+
+  /** Returns an id as the samples hold it. The API cannot make an id without a fingerprint. */
+  static RequestId idWithoutContent(String id) {
+    try {
+      var constructor = RequestId.class.getDeclaredConstructor(String.class, long.class);
+      constructor.setAccessible(true);
+      return constructor.newInstance(id, 0L);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(e.getMessage(), e);
+    }
   }
 
   /** Returns the last restore point of each period, from what {@code log-archive status} prints. */

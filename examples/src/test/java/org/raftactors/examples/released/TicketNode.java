@@ -22,12 +22,10 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
-@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 final class TicketNode implements AutoCloseable {
 
   /** A busy machine takes its time until a partition has a leader. */
@@ -77,7 +75,9 @@ final class TicketNode implements AutoCloseable {
   /** Returns when the request is known to be applied, even if its result has been lost. */
   void takeOnce(String desk, String id) throws Exception {
     ProposalResult<Long> outcome =
-        get(client.propose(desk, new Tickets.Take(desk), RequestId.of(id), PATIENCE));
+        get(
+            client.proposeOnce(
+                desk, new Tickets.Take(desk), Released.idWithoutContent(id), PATIENCE));
     boolean lost =
         outcome instanceof ProposalResult.Unknown<Long> unknown
             && unknown.reason() == UnknownReason.RESULT_LOST;

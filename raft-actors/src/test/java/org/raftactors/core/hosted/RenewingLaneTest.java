@@ -14,7 +14,7 @@ import org.raftactors.core.hosted.client.Listener;
 
 class RenewingLaneTest implements Listener<String> {
   private final TestTable log = new TestTable();
-  private final Lane<String> lane = new Lane<>(Images.PARTITION, 100, this).renewing();
+  private final Lane<String> lane = new Lane<>(Images.PARTITION, 100, this);
   private final List<String> ends = new ArrayList<>();
 
   @Test
@@ -38,7 +38,6 @@ class RenewingLaneTest implements Listener<String> {
 
     assertThat(log.applied).containsExactly("a", "b", "c", "d");
     assertThat(ends).containsExactly("a RESULT", "b RESULT", "c RESULT", "d RESULT");
-    assertThat(lane.isExpired()).isFalse();
   }
 
   @Test

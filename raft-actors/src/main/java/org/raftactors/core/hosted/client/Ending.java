@@ -4,8 +4,6 @@ package org.raftactors.core.hosted.client;
 public enum Ending {
   /** No copy was applied, and none will be. */
   REFUSED,
-  /** The same, because its session has expired. */
-  EXPIRED,
   /** A copy may have been applied, or may still be. */
   IN_DOUBT
 }

@@ -20,8 +20,9 @@ import org.raftactors.core.hosted.Outcome;
  *
  * <p>A command gets its number when it is first sent, and keeps it while a copy may be applied.
  * Only NEVER, which speaks for all copies, moves it to a new lane. That lane is opened after the
- * old one is closed, so no late copy is applied behind a later command. Expiry is final, unless the
- * lane is {@link #renewing}.
+ * old one is closed, so no late copy is applied behind a later command. When the table has
+ * forgotten the lane, a command moves only if all its copies were refused. Any other command ends
+ * in doubt.
  *
  * <p>A command that was in doubt when its partition changed asks for its record, under its old lane
  * and number. Until the answer comes, neither it nor a later one gets a number here.
@@ -61,9 +62,6 @@ public final class Lane<T> implements Channel<T> {
   /** True if the present lane gives no more numbers. */
   private boolean leaving;
 
-  private boolean expired;
-  private boolean renewing;
-
   /**
    * Makes one that is opened with its first command.
    *
@@ -77,17 +75,6 @@ public final class Lane<T> implements Channel<T> {
     this.listener = listener;
   }
 
-  /**
-   * Lets the commands continue in a new lane when the table has forgotten the present lane. A
-   * command moves only if all its copies were refused. Any other command ends in doubt.
-   *
-   * @return this lane
-   */
-  public Lane<T> renewing() {
-    renewing = true;
-    return this;
-  }
-
   @Override
   public void adopt(Request<T> request) {
     if (request.question != null) {
@@ -99,8 +86,8 @@ public final class Lane<T> implements Channel<T> {
   }
 
   private boolean endIfUnsendable(Request<T> request) {
-    if (expired || request.withdrawn) {
-      request.end(listener, expired ? Ending.EXPIRED : Ending.REFUSED);
+    if (request.withdrawn) {
+      request.end(listener);
     }
     return !request.isOpen();
   }
@@ -129,17 +116,6 @@ public final class Lane<T> implements Channel<T> {
     leaving = id != null;
   }
 
-  /** Ends the requests without a number, now and later. The others still get their own answers. */
-  public void expire() {
-    expired = true;
-    endUnnumbered(Ending.EXPIRED);
-  }
-
-  /** {@return true if it takes no more requests} */
-  public boolean isExpired() {
-    return expired;
-  }
-
   /** {@return the lane that the table holds; null while none is open} */
   public @Nullable LaneId id() {
     return id;
@@ -154,7 +130,7 @@ public final class Lane<T> implements Channel<T> {
       Request<T> asking = unasked.iterator().next();
       unasked.remove(asking);
       return new Copy<>(asking, Objects.requireNonNull(asking.question));
-    } else if (due() == 0 || expired) {
+    } else if (due() == 0) {
       return null;
     } else if (id == null || leaving) {
       return numbered.isEmpty() ? nextControl() : null;
@@ -235,17 +211,12 @@ public final class Lane<T> implements Channel<T> {
   /** The table no longer has the lane, so EXPIRED says nothing about the request's other copies. */
   private void forgotten(Request<T> request) {
     request.unrefused--;
-    if (renewing && !request.isInDoubt()) {
+    if (!request.isInDoubt()) {
       takeBack(request);
       return;
     }
-    remove(request);
-    request.end(listener, Ending.EXPIRED);
-    if (renewing) {
-      renew();
-    } else {
-      expire();
-    }
+    giveUp(request);
+    renew();
   }
 
   private boolean questionAnswered(Request<T> request, Outcome outcome) {
@@ -279,9 +250,6 @@ public final class Lane<T> implements Channel<T> {
     request.unrefused = 0;
     returned.put(request.number, request);
     leaving = true;
-    if (expired) {
-      endUnnumbered(Ending.EXPIRED);
-    }
   }
 
   private boolean controlAnswered(Request<T> request, Outcome outcome) {
@@ -290,7 +258,7 @@ public final class Lane<T> implements Channel<T> {
       case DONE, EXPIRED -> closed();
       case FULL -> {
         controlSent = false;
-        endUnnumbered(Ending.REFUSED);
+        endUnnumbered();
         return waiting.isEmpty();
       }
       default -> {
@@ -317,7 +285,7 @@ public final class Lane<T> implements Channel<T> {
     Request<T> request = copy.request();
     if (request == control && forGood) {
       controlSent = false;
-      endUnnumbered(Ending.REFUSED);
+      endUnnumbered();
     } else if (isCurrent(copy)) {
       request.unrefused--;
       if (forGood && !request.isInDoubt()) {
@@ -338,7 +306,7 @@ public final class Lane<T> implements Channel<T> {
   public void giveUp(Request<T> request) {
     if (request.isOpen()) {
       remove(request);
-      request.end(listener, Ending.REFUSED);
+      request.end(listener);
     }
   }
 
@@ -352,10 +320,10 @@ public final class Lane<T> implements Channel<T> {
     }
   }
 
-  private void endUnnumbered(Ending ending) {
+  private void endUnnumbered() {
     for (Request<T> request : takeUnnumbered()) {
       if (request.question == null) {
-        request.end(listener, ending);
+        request.end(listener);
       } else {
         waiting.add(request);
       }

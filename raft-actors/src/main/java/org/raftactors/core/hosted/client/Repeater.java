@@ -82,7 +82,7 @@ public final class Repeater<T> implements Channel<T> {
     }
     if (request.withdrawn && outcome.kind() == Outcome.Kind.ABSENT) {
       request.unrefused = 0;
-      request.end(listener, Ending.REFUSED);
+      request.end(listener);
     } else {
       request.answer(listener, outcome);
     }
@@ -119,7 +119,7 @@ public final class Repeater<T> implements Channel<T> {
   @Override
   public void giveUp(Request<T> request) {
     if (remove(request)) {
-      request.end(listener, Ending.REFUSED);
+      request.end(listener);
     }
   }
 

@@ -110,10 +110,10 @@ public final class Request<T> {
     }
   }
 
-  void end(Listener<T> listener, Ending unlessInDoubt) {
+  void end(Listener<T> listener) {
     open = false;
     if (tag != null) {
-      listener.ended(tag, isInDoubt() ? Ending.IN_DOUBT : unlessInDoubt);
+      listener.ended(tag, isInDoubt() ? Ending.IN_DOUBT : Ending.REFUSED);
     }
   }
 }

@@ -93,16 +93,10 @@ final class Callers implements Listener<Call> {
 
   private void inSession() {
     int session = sessions.size() - (random.nextInt(8) == 0 ? 1 : 0);
-    if (session < 1 || sessions.get(session - 1).isExpired()) {
+    if (session < 1 || random.nextInt(20) == 0) {
       long ttlMillis = (1_000L << random.nextInt(6)) + 7L * sessions.size();
-      boolean renewing = sessions.size() % 3 == 2;
       sessions.add(
-          new Sender(
-              partitions,
-              owner -> {
-                Lane<Call> lane = new Lane<>(owner.partition().id, ttlMillis, this);
-                return renewing ? lane.renewing() : lane;
-              }));
+          new Sender(partitions, owner -> new Lane<>(owner.partition().id, ttlMillis, this)));
       session = sessions.size();
     }
     submit(

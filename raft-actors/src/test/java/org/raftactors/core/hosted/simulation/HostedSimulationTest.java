@@ -13,6 +13,6 @@ class HostedSimulationTest {
         .contains("Decide RESULT", "Decide ROLLED_BACK", "Decide EXPIRED", "Decide EARLY")
         .contains("Fire RESULT", "Fire EARLY", "Fire ABSENT", "CancelTimer DONE")
         .contains("split", "merge", "Question RESULT", "Question NEVER", "Question EXPIRED")
-        .contains("ended REFUSED", "ended EXPIRED", "ended IN_DOUBT");
+        .contains("ended REFUSED", "ended IN_DOUBT");
   }
 }

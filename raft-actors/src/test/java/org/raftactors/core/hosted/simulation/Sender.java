@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.raftactors.core.hosted.client.Channel;
-import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.hosted.simulation.Partitions.Owner;
 
@@ -33,11 +32,6 @@ final class Sender {
 
   Channel<Call> channel(long position) {
     return channels.computeIfAbsent(owner(position), newChannel);
-  }
-
-  boolean isExpired() {
-    return channels.values().stream()
-        .anyMatch(each -> each instanceof Lane<Call> lane && lane.isExpired());
   }
 
   /** Goes on by some maps, and withdraws the calls whose keys count as parted. */

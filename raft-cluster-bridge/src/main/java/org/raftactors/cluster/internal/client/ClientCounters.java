@@ -128,8 +128,7 @@ public final class ClientCounters implements Extension {
     } else if (end instanceof HostedEnd.Apart) {
       return Rejections.of(RejectCause.KEY_NOT_OWNED);
     }
-    boolean isExpired = end instanceof HostedEnd.Expired;
-    return Rejections.of(isExpired ? RejectCause.SESSION_EXPIRED : RejectCause.LEVEL_NOT_RAISED);
+    return Rejections.of(RejectCause.LEVEL_NOT_RAISED);
   }
 
   /** A cause of a later release counts as the general cause of its reason. */

@@ -30,7 +30,6 @@ import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.fixtures.RealCluster;
@@ -169,17 +168,13 @@ class HostedRequestsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // released programs still call session()
   @Tag("long")
-  void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
+  void session_continues_afterItHasExpired(@TempDir Path other) {
     try (RealCluster brief = new RealCluster(other, "b").through(via())) {
       String settings =
           "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
       RaftClient<String, String, String> own = brief.up("b", Tally.APPLICATION, settings).client();
       brief.awaitReady();
-      RaftSession<String, String> session = own.session();
-      // A stall may let it expire before its first command.
-      String count = done(session.propose("i", "i").handle((outcome, e) -> e == null ? "1" : "0"));
       RaftClient<String, String, String> typed = own.typed(command -> "type");
       done(typed.propose("i", "typed"));
       RaftSession<String, String> renewing = own.renewingSession();
@@ -189,7 +184,6 @@ class HostedRequestsTest {
       var second = renewing.propose("i", "renewed");
       var third = renewing.propose("i", "renewed");
       assertThat(List.of(committed(second), committed(third))).containsExactly("2", "3");
-      assertThat(renewing.isExpired()).isFalse();
 
       long began = System.nanoTime();
       ProposalResult<String> afterPause = done(typed.propose("i", "typed"));
@@ -197,12 +191,6 @@ class HostedRequestsTest {
           < Duration.ofSeconds(1).toNanos()) { // else a stall may expire it anew
         assertThat(afterPause).isInstanceOf(ProposalResult.Committed.class);
       }
-      for (String key : List.of("i", "i", "j", "k", "l")) {
-        assertThatThrownBy(() -> done(session.propose(key, key)))
-            .hasCauseInstanceOf(SessionExpiredException.class);
-      }
-      assertThat(session.isExpired()).isTrue();
-      assertThat(brief.read("b", "i", ReadLevel.LINEARIZABLE)).isEqualTo(count);
     }
   }
 

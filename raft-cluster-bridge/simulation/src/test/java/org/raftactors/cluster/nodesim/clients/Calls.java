@@ -12,7 +12,6 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
@@ -157,7 +156,6 @@ final class Calls {
   }
 
   private static boolean isDocumented(Throwable failure) {
-    return failure instanceof SessionExpiredException
-        || failure instanceof UpgradeRequiredException;
+    return failure instanceof UpgradeRequiredException;
   }
 }

@@ -383,14 +383,9 @@ public final class Clients {
   }
 
   private RaftSession<String, String> session(Caller at, String key) {
-    return sessions.compute(
+    return sessions.computeIfAbsent(
         at.process().name() + " " + SecondLedger.has(key),
-        (name, known) -> known == null || known.isExpired() ? newSession(at, key) : known);
-  }
-
-  @SuppressWarnings("deprecation") // released programs still call session()
-  private RaftSession<String, String> newSession(Caller at, String key) {
-    return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
+        name -> at.client(key).renewingSession());
   }
 
   /** Reads a key, and tells whether the read was answered. */

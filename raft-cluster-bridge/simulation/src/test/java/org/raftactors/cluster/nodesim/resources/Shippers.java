@@ -20,7 +20,6 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.Started;
 import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.machine.Caller;
@@ -217,7 +216,6 @@ public final class Shippers implements HeavyRun.Workload {
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
               if (cause != null
-                  && !(cause instanceof SessionExpiredException)
                   && !(cause instanceof UpgradeRequiredException)) {
                 var unused = world.unexpected(cause);
               }

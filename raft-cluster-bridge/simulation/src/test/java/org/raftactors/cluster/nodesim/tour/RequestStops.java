@@ -149,13 +149,10 @@ record RequestStops(Visit visit, Writes writes) {
   }
 
   /** A session that is closed with commands in flight still applies them, in their order. */
-  @SuppressWarnings("deprecation") // released programs still call session()
   void sessions() {
     String key = writes.anyKey();
     Caller at = visit.caller();
-    boolean renews = visit.inOneOf(2);
-    RaftSession<String, String> session =
-        visit.get(at, () -> renews ? at.client(key).renewingSession() : at.client(key).session());
+    RaftSession<String, String> session = visit.get(at, () -> at.client(key).renewingSession());
     List<Writes.Write> queue = List.of(writes.to(key), writes.to(key), writes.to(key));
     List<CompletionStage<ProposalResult<String>>> outcomes =
         visit.get(
@@ -173,7 +170,6 @@ record RequestStops(Visit visit, Writes writes) {
       visit.expect(length > last, queue.get(i) + " has overtaken an earlier command");
       last = length;
     }
-    visit.expect(!session.isExpired(), "a new session has expired");
     String late = writes.never(key, "its session was closed").command();
     visit.expectFailure(
         "a closed session", IllegalStateException.class, at, () -> session.propose(key, late));

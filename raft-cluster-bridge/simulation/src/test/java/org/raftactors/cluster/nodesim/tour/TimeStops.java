@@ -19,7 +19,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.nodesim.clients.ByMessage;
@@ -179,22 +178,18 @@ final class TimeStops {
         new Call("a cancellation", GIVEN, () -> client.cancelTimer(key, "late", GIVEN)));
   }
 
-  /** A session in use lives on. An idle session expires, and then either fails or renews itself. */
+  /** A session in use lives on. An idle session expires, and then renews itself. */
   void sessions() {
     visit.withRemote(Map.of(CLIENT + "exactly-once.session-time-to-live", "3s"), this::sessions);
   }
 
-  @SuppressWarnings("deprecation") // released programs still call session()
   private void sessions(RemoteProcess at) {
     String key = visit.oneOf(Clients.KEYS);
-    RaftSession<String, String> once = visit.get(at, at.client(key)::session);
     RaftSession<String, String> renewing = visit.get(at, at.client(key)::renewingSession);
     for (int i = 0; i < 5; i++) {
       visit.world().runFor(Duration.ofMillis(800));
-      for (RaftSession<String, String> session : List.of(once, renewing)) {
-        Writes.Write write = writes.to(key);
-        writes.applied(write, at, () -> session.propose(key, write.command()));
-      }
+      Writes.Write write = writes.to(key);
+      writes.applied(write, at, () -> renewing.propose(key, write.command()));
     }
     // The client would renew a session that its own clock has seen in use within 3 s.
     LogTime time = new LogTime(key);
@@ -202,22 +197,11 @@ final class TimeStops {
     if (!time.passes(Duration.ofSeconds(3))) {
       return;
     }
-    String late = writes.never(key, "its session had expired").command();
-    visit.expectFailure(
-        "an idle session", SessionExpiredException.class, at, () -> once.propose(key, late));
-    visit.expect(once.isExpired(), "an expired session does not say so");
-    String later = writes.never(visit.oneOf(Clients.KEYS), "its session had expired").command();
-    visit.expectFailure(
-        "an expired session",
-        SessionExpiredException.class,
-        at,
-        () -> once.propose(later.split(" ", 2)[0], later));
     Writes.Write write = writes.to(key);
     var outcome = visit.send(at, () -> renewing.propose(key, write.command()));
     visit.world().runUntil(outcome::isDone, Visit.WITHIN);
     visit.expect(!outcome.isCompletedExceptionally(), "a renewing session fails: " + outcome);
     writes.applied(write, at, () -> outcome);
-    visit.expect(!renewing.isExpired(), "a renewing session has expired");
     visit.world().count(Visit.counterOf("session expired"));
   }
 

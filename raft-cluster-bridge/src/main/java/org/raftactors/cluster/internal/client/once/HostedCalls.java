@@ -286,7 +286,6 @@ final class HostedCalls implements Listener<HostedCall> {
         call,
         switch (ending) {
           case REFUSED -> refused(call);
-          case EXPIRED -> new HostedEnd.Expired();
           case IN_DOUBT -> new HostedEnd.Unanswered(new ProposalResult.Unknown<>(uncertainty));
         });
   }

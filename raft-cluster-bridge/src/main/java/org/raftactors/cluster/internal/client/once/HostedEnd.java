@@ -24,9 +24,6 @@ public sealed interface HostedEnd {
    */
   record Unanswered(ProposalResult<byte[]> result) implements HostedEnd {}
 
-  /** The request was not applied, because its session has expired. */
-  record Expired() implements HostedEnd {}
-
   /**
    * The request was not sent, because a node could not read it.
    *

@@ -24,14 +24,11 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.hosted.client.Request;
-import org.raftactors.monitoring.ThrottledLog;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings hosted calls to the partitions of their keys: those of one session, or all of a client
@@ -42,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * those for one key are always in one route.
  */
 public final class HostedSender {
-  private static final ThrottledLog LOG =
-      new ThrottledLog(LoggerFactory.getLogger(HostedSender.class));
 
   /** Time between two looks at a closed gate. */
   private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
@@ -68,11 +63,8 @@ public final class HostedSender {
   /** The least difference between the wall clock and the monotonic clock since the last leap. */
   private long offsetMillis = Long.MAX_VALUE;
 
-  private long usedAt;
   private boolean stopped;
   private boolean closed;
-  private boolean renewing;
-  private volatile boolean expired;
 
   public HostedSender(
       ClientEnvironment environment,
@@ -86,17 +78,6 @@ public final class HostedSender {
     this.map = environment.routes().map();
     this.session = session;
     this.timeToLive = timeToLive;
-  }
-
-  /** Lets this new session continue in new lanes instead of expiring. Returns this. */
-  public synchronized HostedSender renewing() {
-    renewing = true;
-    return this;
-  }
-
-  /** Tells whether a partition has answered that the session has expired. */
-  public boolean isExpired() {
-    return expired;
   }
 
   /** Takes no more calls, and gives up each lane once its calls have ended. */
@@ -120,9 +101,7 @@ public final class HostedSender {
 
   public void submit(HostedCall call) {
     step(() -> {
-          if (expired) {
-            end(call, new HostedEnd.Expired());
-          } else if (stopped) {
+          if (stopped) {
             end(call, new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
           } else if (closed) {
             end(call, new HostedEnd.Unanswered(Rejections.of(RejectCause.SESSION_CLOSED)));
@@ -179,7 +158,6 @@ public final class HostedSender {
     Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
     boolean renews = entry instanceof HostedEntry.Once && environment.routes().allowsRenewals();
     route(Request.of(call, entry, owner, renews), known, now);
-    usedAt = now;
   }
 
   private void route(Request<HostedCall> request, KeySpace known, long now) {
@@ -196,9 +174,8 @@ public final class HostedSender {
     }
     HostedRoute route = routes.computeIfAbsent(partition.id(), id -> newRoute(partition));
     Lane<HostedCall> lane = route.lane();
-    long life = timeToLive.toNanos();
-    // A session in use must not expire because one partition had nothing to do for it.
-    if (lane != null && (renewing || now - usedAt < life) && now - route.usedAt() >= life / 2) {
+    // A command that is sent in an expired lane would end in doubt if its answer were lost.
+    if (lane != null && now - route.usedAt() >= timeToLive.toNanos() / 2) {
       lane.renew();
     }
     route.add(call, request, now);
@@ -251,7 +228,9 @@ public final class HostedSender {
 
   private HostedRoute newRoute(MappedPartition partition) {
     Function<Listener<HostedCall>, Channel<HostedCall>> channel =
-        session ? listener -> newLane(partition.id(), listener) : Repeater::new;
+        session
+            ? listener -> new Lane<>(partition.id().value(), timeToLive.toMillis(), listener)
+            : Repeater::new;
     return new HostedRoute(
         environment,
         partition,
@@ -260,38 +239,14 @@ public final class HostedSender {
         this::stepOf);
   }
 
-  private Lane<HostedCall> newLane(PartitionId partition, Listener<HostedCall> listener) {
-    Lane<HostedCall> lane = new Lane<>(partition.value(), timeToLive.toMillis(), listener);
-    if (expired) {
-      lane.expire();
-    }
-    return renewing ? lane.renewing() : lane;
-  }
-
   private Runnable stepOf(HostedRoute route, Runnable input) {
     return step(
         () -> {
           input.run();
-          Lane<HostedCall> lane = route.lane();
-          if (lane != null && lane.isExpired() && !expired) {
-            expire(lane);
-          }
-          if ((closed || expired) && route.calls.isEmpty()) {
+          if (closed && route.calls.isEmpty()) {
             dropIdleRoutes();
           }
         });
-  }
-
-  private void expire(Lane<HostedCall> first) {
-    expired = true;
-    LaneId id = Objects.requireNonNull(first.id());
-    LOG.warn(
-        "the session that partition {} opened at index {} has expired: nothing of it arrived there"
-            + " for {} ms",
-        id.partition(),
-        id.index(),
-        timeToLive.toMillis());
-    routes.values().forEach(route -> Objects.requireNonNull(route.lane()).expire());
   }
 
   private void dropIdleRoutes() {

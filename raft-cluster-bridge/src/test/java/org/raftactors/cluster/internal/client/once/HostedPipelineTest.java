@@ -487,8 +487,9 @@ class HostedPipelineTest implements HostedEffects {
     logMillis += 2 * TTL_MILLIS;
     submit(1, 60_000);
     serve();
-    assertThat(ends).isEqualTo(Map.of(0L, UNKNOWN, 1L, new HostedEnd.Expired()));
-    assertThat(applied).containsExactly(0L);
+    assertThat(ends).containsEntry(0L, UNKNOWN);
+    assertThat(ends.get(1L)).isInstanceOf(HostedEnd.Answered.class);
+    assertThat(applied).containsExactly(0L, 1L);
   }
 
   @Test
