@@ -29,6 +29,17 @@ final class SpringProperties {
   private static final Pattern PART = Pattern.compile("(?<=\\[)[^\\]]+|[^.\\[\\]]+");
   private static final Pattern INDEX = Pattern.compile("\\d+");
 
+  /** Spring reads a file of properties as ISO-8859-1, in which that mark has three characters. */
+  private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\uFEFF|\u00EF\u00BB\u00BF)");
+
+  /** The sections whose keys are names of classes. */
+  private static final Pattern OF_CLASSES =
+      Pattern.compile(".*-bindings|serialization-identifiers|migrations|requirements|cbor-names");
+
+  /** The names that Kubernetes derives from that of each service. */
+  private static final Pattern SERVICE_LINK =
+      Pattern.compile(".*_(SERVICE_(HOST|PORT(_.*)?)|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
+
   private SpringProperties() {}
 
   /** Reads all sources. As in Spring, the first source that has a list gives all its elements. */
@@ -39,11 +50,13 @@ final class SpringProperties {
         Config found = ConfigFactory.empty();
         for (String name : source.getPropertyNames()) {
           boolean isVariable = source instanceof SystemEnvironmentPropertySource;
-          List<String> keys = keys(isVariable ? ofVariable(name) : name, known.root());
+          String typed = BYTE_ORDER_MARK.matcher(name).replaceFirst("");
+          List<String> keys = keys(isVariable ? ofVariable(name) : typed, known.root());
           if (!keys.isEmpty() && !all.hasPath(setting(keys))) {
             String path = ConfigUtil.joinPath(keys);
-            ConfigValue value =
-                value(spring, source, name, known.hasPath(path) ? known.getValue(path) : null);
+            ConfigValue usual = known.hasPath(path) ? known.getValue(path) : null;
+            boolean isLink = isVariable && isServiceLink(name, source.getProperty(name), usual);
+            ConfigValue value = isLink ? null : value(spring, source, name, path, usual);
             found = value == null ? found : found.withValue(path, value);
           }
         }
@@ -51,6 +64,13 @@ final class SpringProperties {
       }
     }
     return all;
+  }
+
+  /** A service may be named like a section, so the value decides if the name is a setting's. */
+  private static boolean isServiceLink(
+      String name, @Nullable Object value, @Nullable ConfigValue known) {
+    return (name.endsWith("_PORT") && String.valueOf(value).matches("(tcp|udp|sctp)://.*"))
+        || (known == null && SERVICE_LINK.matcher(name).matches());
   }
 
   /** Build scripts often set PEKKO_VERSION, with which Pekko would refuse to start. */
@@ -72,6 +92,10 @@ final class SpringProperties {
     for (int from = 0; from < parts.size(); ) {
       String key = parts.get(from);
       int next = from + 1;
+      if (from > 0 && OF_CLASSES.matcher(keys.get(keys.size() - 1)).matches()) {
+        next = Math.max(next, parts.size() - (name.matches(".*\\[\\d+]") ? 1 : 0));
+        key = String.join(".", parts.subList(from, next)).replace("\"", "");
+      }
       // In RAFT_ACTORS_NODE_NODE_ID, several parts make one key. The longest key counts.
       for (int to = next; to <= parts.size() && level instanceof ConfigObject section; to++) {
         String typed = plain(String.join("", parts.subList(from, to)));
@@ -102,17 +126,20 @@ final class SpringProperties {
       ConfigurableEnvironment spring,
       EnumerablePropertySource<?> source,
       String name,
+      String path,
       @Nullable ConfigValue known) {
     Object raw = Objects.requireNonNullElse(source.getProperty(name), "");
     Object place = OriginLookup.getOrigin(source, name);
     String origin = place != null ? place.toString() : name + " in " + source.getName();
     // YAML reads on and off as booleans, but some settings take "off" in place of a number.
     String text = raw instanceof Boolean flag ? (flag ? "on" : "off") : raw.toString();
-    boolean isOurs = plain(name).matches("raft\\.?actors.*|pekko.*");
+    boolean isOurs = plain(path).matches("raft\\.?actors.*|pekko.*");
     try {
-      text = isOurs ? spring.resolveRequiredPlaceholders(text) : text;
-    } catch (
-        IllegalArgumentException e) { // Spring's message ends with the value, or a secret in it.
+      if (isOurs) {
+        text = SpringValues.inHocon(path, spring.resolveRequiredPlaceholders(text), known);
+      }
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      // For a placeholder, Spring's message ends with the value, or a secret in it.
       String problem = String.valueOf(e.getMessage()).replaceFirst("(?s) in value .*", "");
       throw new IllegalArgumentException("%s (%s): %s".formatted(name, origin, problem));
     }

@@ -39,8 +39,9 @@ record StarterSettings(String systemName, boolean exitJvm, int maxRequests, int 
             .withFallback(ConfigFactory.parseResources("application.conf"))
             .withFallback(ConfigFactory.parseResources("raft-spring.conf"));
     Config reference = ConfigFactory.defaultReferenceUnresolved();
-    Config own =
-        SpringProperties.read(spring, ConfigFactory.defaultReference()).withFallback(files);
+    // The defaults tell the type of each setting, so no system property may replace one.
+    Config known = reference.withFallback(ConfigFactory.systemProperties()).resolve();
+    Config own = SpringProperties.read(spring, known).withFallback(files);
     String include = include(own.withFallback(reference).resolve());
     Config all =
         own.withFallback(ConfigFactory.parseResources(include)).withFallback(reference).resolve();

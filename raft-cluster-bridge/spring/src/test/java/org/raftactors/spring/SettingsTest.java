@@ -14,11 +14,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.internal.support.settings.SettingNames;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.mock.env.MockEnvironment;
@@ -94,6 +97,104 @@ class SettingsTest {
     assertThat(config.getString(DIRECTORY)).isEqualTo("/Data_1");
     assertThat(config.getInt("pekko.remote.artery.canonical.port")).isEqualTo(7);
     assertThat(config.getString("pekko.version")).isNotEqualTo("latest");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"RAFT", "RAFT_ACTORS", "RAFT_ACTORS_ADMIN", "RAFT_ACTORS_ADMIN_SERVER", "PEKKO"})
+  void variablesOfKubernetes_setNothing(String service) {
+    var links =
+        variables(
+            Map.of(
+                service + "_SERVICE_HOST", "127.0.0.1",
+                service + "_SERVICE_PORT", "8080",
+                service + "_SERVICE_PORT_HTTP", "8080",
+                service + "_PORT", "tcp://127.0.0.1:8080",
+                service + "_PORT_8080_TCP", "tcp://127.0.0.1:8080",
+                service + "_PORT_8080_TCP_ADDR", "127.0.0.1",
+                service + "_PORT_8080_TCP_PORT", "8080",
+                service + "_PORT_53_UDP_PROTO", "udp"));
+
+    assertThat(load(links).config()).isEqualTo(load().config());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          raft-actors.node.client.exactly-once.id-time-to-live | PT48H     | 172800000 ms
+          raft-actors.node.client.deadline                     | 'pt1.5s ' | 1500 ms
+          raft-actors.node.client.deadline                     | 5m        | 5m
+          raft-actors.node.client.deadline                     | 5         | 5
+          raft-actors.spring.max-body-bytes                    | 256KB     | 256 KiB
+          raft-actors.spring.max-body-bytes                    | 256kB     | 256kB
+          raft-actors.state.cache-size                         | 128MB     | 131072 KiB
+          raft-actors.state.cache-size                         | 128 MiB   | 128 MiB
+          raft-actors.node.bootstrap                           | True      | on
+          raft-actors.node.bootstrap                           | 'OFF '    | off
+          raft-actors.admin.server.port                        | false     | off
+          raft-actors.store.encryption                         | false     | off
+          raft-actors.node.zone                                | P1D       | P1D
+          raft-actors.node.node-id                             | 'No '     | No
+          pekko.remote.artery.canonical.hostname               | 'host '   | host
+          pekko.actor.debug.receive                            | ON        | on
+          pekko.persistence.snapshot-store-plugin-fallback.snapshot-is-optional | On | true
+          pekko.kafka.idempotence                              | true      | true
+          """)
+  void value_meansWhatItMeansInSpring(String name, String typed, String meant) {
+    assertThat(load(properties(Map.of(name, typed))).config().getString(name)).isEqualTo(meant);
+  }
+
+  @Test
+  void wrongValue_isRefusedWithItsSetting(@TempDir Path folder) throws IOException {
+    assertThatThrownBy(() -> load(properties(Map.of("raft-actors.sleep.after", "P1H"))))
+        .hasMessageContainingAll("raft-actors.sleep.after", "P1H");
+    String withBlank = Files.createDirectory(folder.resolve("data ")).toString();
+    assertThatThrownBy(() -> load(properties(Map.of(DIRECTORY, withBlank))))
+        .hasMessageContainingAll(DIRECTORY, "blank");
+  }
+
+  @Test
+  void byteOrderMark_isNoPartOfAName() throws IOException {
+    var file = new ByteArrayResource(("\uFEFF" + DIRECTORY + "=volume\r\n").getBytes(UTF_8));
+    var source = new PropertiesPropertySourceLoader().load("properties", file).get(0);
+
+    assertThat(load(source).config().getString(DIRECTORY)).isEqualTo("volume");
+  }
+
+  @Test
+  void className_isOneKey() throws IOException {
+    Config config =
+        load(
+                yaml(
+                    """
+                    pekko.actor.serialization-bindings: {"java.time.Instant": jackson-json}
+                    pekko.own.event-adapter-bindings: {com.example.Paid: [a, b]}
+                    raft-actors.cbor-names: {com.example.Old: com.example.New}
+                    """),
+                properties(Map.of("pekko.serialization.jackson.migrations.\"a.B\"", "a.C")))
+            .config();
+
+    assertThat(config.getString("pekko.actor.serialization-bindings.\"java.time.Instant\""))
+        .isEqualTo("jackson-json");
+    assertThat(config.getStringList("pekko.own.event-adapter-bindings.\"com.example.Paid\""))
+        .containsExactly("a", "b");
+    assertThat(config.getObject("raft-actors.cbor-names")).containsKey("com.example.Old");
+    assertThat(config.getObject("pekko.serialization.jackson.migrations")).containsKey("a.B");
+  }
+
+  @Test
+  void list_isRead_fromASystemProperty() {
+    System.setProperty(NODES, "a,b");
+    ConfigFactory.invalidateCaches();
+    try {
+      assertThat(StarterSettings.load(new StandardEnvironment()).config().getStringList(NODES))
+          .containsExactly("a", "b");
+    } finally {
+      System.clearProperty(NODES);
+      ConfigFactory.invalidateCaches();
+    }
   }
 
   @Test
