@@ -1,14 +1,18 @@
 package org.raftactors.spring;
 
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.client.EarlyRequests;
 import org.raftactors.metrics.RaftMetrics;
 import org.raftactors.state.StateStore;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -25,11 +29,16 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Configuration(proxyBeanMethods = false)
 final class NodeBeans implements DisposableBean {
 
+  private static final String PROVIDER = "pekko.actor.provider";
+
   private final ConfigurableListableBeanFactory beans;
   private volatile @Nullable ActorSystem<Void> ownSystem;
 
   NodeBeans(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
+    EarlyRequests.ADVICE.set(
+        "Spring starts the node only when it has made all beans. Send first requests from an"
+            + " ApplicationRunner, and not from a constructor or @PostConstruct.");
   }
 
   @Bean
@@ -41,11 +50,28 @@ final class NodeBeans implements DisposableBean {
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean(ActorSystem.class)
   ActorSystem<Void> raftActorSystem(RaftSettings settings) {
+    org.apache.pekko.actor.ActorSystem classic = classicSystem();
+    // A local system cannot host a node, and has no port that a second system would need.
+    if (classic != null && !classic.settings().config().getString(PROVIDER).equals("local")) {
+      return Adapter.toTyped(classic);
+    }
     ActorSystem<Void> system =
         StartFailure.during(
             () -> ActorSystem.create(Behaviors.empty(), settings.systemName(), settings.config()));
     ownSystem = system;
     return system;
+  }
+
+  /** Returns null if the application has no such bean, or makes it from the starter's system. */
+  private org.apache.pekko.actor.@Nullable ActorSystem classicSystem() {
+    try {
+      return beans.getBeanProvider(org.apache.pekko.actor.ActorSystem.class).getIfUnique();
+    } catch (BeanCreationException e) {
+      if (e.contains(BeanCurrentlyInCreationException.class)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   @Bean(destroyMethod = "")
@@ -74,12 +100,20 @@ final class NodeBeans implements DisposableBean {
       RaftApplication<?, ?, ?> application,
       ObjectProvider<NamedApplication<?, ?, ?>> named) {
     var others = named.orderedStream().toList();
-    return new NodeRunner(context, system, node, () -> node.start(application, others));
+    return new NodeRunner(
+        context,
+        system,
+        node,
+        () -> {
+          EarlyRequests.ADVICE.remove();
+          return node.start(application, others);
+        });
   }
 
   /** Spring calls this after it has closed all beans that use the actor system. */
   @Override
   public void destroy() {
+    EarlyRequests.ADVICE.remove();
     // To announce an exit code, Spring would make the missing listeners of a failed context. That
     // fails with Actuator, and the process would end with 1.
     String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;

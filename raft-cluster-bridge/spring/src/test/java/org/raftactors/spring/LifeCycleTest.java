@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
@@ -40,6 +41,7 @@ import org.raftactors.spring.Tally.Add;
 import org.raftactors.spring.Tally.Sum;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ExitCodeEvent;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -105,6 +107,43 @@ class LifeCycleTest {
     @Bean(destroyMethod = "terminate")
     ActorSystem<Void> system(RaftSettings settings) {
       return ActorSystem.create(Behaviors.empty(), "own", settings.config());
+    }
+  }
+
+  /** Has a classic actor system, and sends requests while Spring makes its beans. */
+  static final class EarlyClassic {
+    @Bean
+    org.apache.pekko.actor.ActorSystem classic(RaftSettings settings) {
+      return org.apache.pekko.actor.ActorSystem.create("classic", settings.config());
+    }
+
+    @Bean
+    DisposableBean end(org.apache.pekko.actor.ActorSystem classic) {
+      return () -> {
+        var unused = classic.terminate();
+        classic.getWhenTerminated().toCompletableFuture().join();
+      };
+    }
+
+    @Bean
+    Outcomes early(RaftClient<Add, String, Sum> client) {
+      var add = new Add("a", 1);
+      return new Outcomes(
+          Stream.of(
+                  client.propose(add),
+                  client.proposeOnce(add, RequestId.of("1", "a")),
+                  client.read("a", ReadLevel.LINEARIZABLE))
+              .map(stage -> String.valueOf(stage.toCompletableFuture().getNow(null)))
+              .toList());
+    }
+  }
+
+  record Outcomes(List<String> texts) {}
+
+  static final class DerivedClassic {
+    @Bean(destroyMethod = "")
+    org.apache.pekko.actor.ActorSystem classic(ActorSystem<?> system) {
+      return system.classicSystem();
     }
   }
 
@@ -213,6 +252,24 @@ class LifeCycleTest {
     context.close();
 
     assertThat(pool.wasLive).isCompletedWithValue(false);
+  }
+
+  @Test
+  void nodeInClassicSystem_rejectsRequests_whileBeansAreMade() {
+    var context = start(Map.of(), EarlyClassic.class);
+
+    assertThat(context.getBean(ActorSystem.class).name()).isEqualTo("classic");
+    assertThat(context.getBean(Outcomes.class).texts())
+        .allMatch(text -> text.contains("node-not-started") && text.contains("ApplicationRunner"));
+    assertThat(Tally.answer(context, "/sums/a", null)).isEqualTo("200 {\"sum\":0}");
+  }
+
+  @Test
+  void classicSystem_mayBeMadeFromTheStartersSystem() {
+    var context = start(Map.of(), DerivedClassic.class);
+
+    assertThat(context.getBean("classic"))
+        .isSameAs(context.getBean(ActorSystem.class).classicSystem());
   }
 
   @Test

@@ -624,6 +624,13 @@ public final class ClientEngine {
     Rejection refusal = null;
     if (origin.closed) {
       refusal = Rejections.of(origin.closedFor);
+    } else if (isTooEarly()) {
+      refusal =
+          ProposalResult.Rejected.of(
+              RejectCause.NODE_NOT_STARTED,
+              EarlyRequests.ADVICE.get(),
+              Optional.empty(),
+              Duration.ZERO);
     } else if (tooLarge != null && bytes > environment.maxRequestBytes()) {
       refusal = Rejections.tooLarge(tooLarge, bytes + " bytes", environment.maxRequestBytes());
     } else if (environment.large().exceedsFrame(bytes)) {
@@ -633,6 +640,12 @@ public final class ClientEngine {
       log(owner, refusal);
     }
     return refusal;
+  }
+
+  private boolean isTooEarly() {
+    return !environment.routes().isStarted()
+        && EarlyRequests.ADVICE.get() != null
+        && environment.routes().whyNotStarted().equals(RejectCause.NODE_NOT_STARTED);
   }
 
   /** Returns the time of the release. */
