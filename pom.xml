@@ -102,6 +102,7 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- As those of Spring Boot. -->
     <spring.version>6.2.19</spring.version>
+    <spring-security.version>6.5.11</spring-security.version>
     <servlet.version>6.0.0</servlet.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>

@@ -2,16 +2,22 @@ package org.raftactors.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,7 +41,9 @@ import org.springframework.util.ReflectionUtils;
  */
 final class JsonFields {
 
-  private static final ObjectMapper TREES = new ObjectMapper();
+  private static final ObjectMapper TREES =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+  private static final Instant LAST_YEAR = Instant.parse("9999-12-31T23:59:59Z");
   private static final Set<Class<?>> WHOLE =
       Set.of(
           Byte.class,
@@ -56,11 +64,25 @@ final class JsonFields {
         || body instanceof Map) {
       try {
         check("", body, TREES.readTree(json));
+      } catch (MismatchedInputException repeated) {
+        throw new Requests.Refusal(400, describeRepeated(json).orElseThrow());
       } catch (IOException anotherFormat) {
         if (body instanceof Record) { // Spring has converted it, but it cannot be checked.
-          throw new Requests.Refusal(415, "The body must be JSON.");
+          throw new Requests.Refusal(415, "The body must be JSON in UTF-8.");
         }
       }
+    }
+  }
+
+  /** Describes a field that stands twice in one object. */
+  static Optional<String> describeRepeated(byte[] json) {
+    try {
+      TREES.readTree(json);
+      return Optional.empty();
+    } catch (IOException e) {
+      return e instanceof MismatchedInputException repeated
+          ? Optional.of(repeated.getOriginalMessage().replaceFirst(" for `.*", " in the body."))
+          : Optional.empty();
     }
   }
 
@@ -70,13 +92,19 @@ final class JsonFields {
     } else if (value instanceof Optional<?> optional) {
       optional.ifPresent(present -> check(path, present, json));
     } else if (WHOLE.contains(value.getClass()) && json.doubleValue() % 1 != 0) {
-      throw new Requests.Refusal(
-          400, "The field '" + path + "' must be a whole number, but is " + json + ".");
+      throw refusal(path, "must be a whole number, but is " + json);
     } else if (value instanceof String text && !UTF_8.newEncoder().canEncode(text)) {
-      throw new Requests.Refusal(400, "The field '" + path + "' has half of a surrogate pair.");
+      throw refusal(path, "has half of a surrogate pair");
     } else if (value instanceof BigDecimal amount && Math.abs((long) amount.scale()) > 300) {
-      throw new Requests.Refusal( // A sum could otherwise take hours.
-          400, "The field '" + path + "' must have an exponent between -300 and 300.");
+      // A sum could otherwise take hours.
+      throw refusal(path, "must have an exponent between -300 and 300");
+    } else if ((value instanceof Double || value instanceof Float)
+        && !Double.isFinite(((Number) value).doubleValue())) {
+      throw refusal(path, "must be finite");
+    } else if (value instanceof Enum<?> constant && isOrdinal(constant, json)) {
+      throw refusal(path, "must be a name, but is " + json);
+    } else if (value instanceof TemporalAccessor time && isFarNumber(time, json)) {
+      throw refusal(path, "must be a text in ISO 8601, because " + json + " would mean " + time);
     } else if (value instanceof Record && json.isObject()) {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);
@@ -96,6 +124,24 @@ final class JsonFields {
             }
           });
     }
+  }
+
+  /** A position changes its meaning when the enum changes, unlike a number that the enum names. */
+  @SuppressWarnings("EnumOrdinal")
+  private static boolean isOrdinal(Enum<?> constant, JsonNode json) {
+    Class<?> type = constant.getDeclaringClass();
+    return json.asText().equals(Integer.toString(constant.ordinal()))
+        && Stream.of(type.getDeclaredMethods(), type.getDeclaredFields())
+            .flatMap(Stream::of)
+            .flatMap(member -> Stream.of(member.getAnnotations()))
+            .noneMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class));
+  }
+
+  /** The mapper chooses a number's unit, but after the year 9999 the caller has meant another. */
+  private static boolean isFarNumber(TemporalAccessor time, JsonNode json) {
+    return json.asDouble() > 0
+        && time.isSupported(ChronoField.INSTANT_SECONDS)
+        && Instant.from(time).isAfter(LAST_YEAR);
   }
 
   private static void checkComponent(
@@ -140,7 +186,11 @@ final class JsonFields {
   }
 
   private static Requests.Refusal missing(String path) {
-    return new Requests.Refusal(400, "The field '" + path + "' is missing or null.");
+    return refusal(path, "is missing or null");
+  }
+
+  private static Requests.Refusal refusal(String path, String rule) {
+    return new Requests.Refusal(400, "The field '" + path + "' " + rule + ".");
   }
 
   /** Describes the failure of a mapper. Jackson 2 and 3 have like methods, but no common types. */

@@ -28,7 +28,7 @@ import org.raftactors.cluster.WebRequest;
 public final class RaftHttp<C, Q, R> {
 
   private final WebCallers<C, Q, R> callers;
-  private final Supplier<WebRequest> request;
+  private final Supplier<Requests.Current> request;
 
   /**
    * Makes a further bean, as for a named application. The main application already has one.
@@ -39,14 +39,14 @@ public final class RaftHttp<C, Q, R> {
     this(callers, () -> Requests.current());
   }
 
-  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<WebRequest> request) {
+  private RaftHttp(WebCallers<C, Q, R> callers, Supplier<Requests.Current> request) {
     this.callers = callers;
     this.request = request;
   }
 
   /** {@return an instance that answers the current request from any thread} */
   public RaftHttp<C, Q, R> forRequest() {
-    WebRequest current = request.get();
+    var current = request.get();
     return new RaftHttp<>(callers, () -> current);
   }
 
@@ -97,7 +97,7 @@ public final class RaftHttp<C, Q, R> {
    * @return the reply
    */
   public CompletionStage<WebReply> write(C command, Function<? super R, WebReply> ofResult) {
-    return callers.write(request.get(), command, ofResult);
+    return callers.write(request.get().writing(), command, ofResult);
   }
 
   /**
@@ -110,7 +110,7 @@ public final class RaftHttp<C, Q, R> {
    */
   public CompletionStage<WebReply> writeRepeatable(
       C command, Function<? super R, WebReply> ofResult) {
-    return callers.writeRepeatable(request.get(), command, ofResult);
+    return callers.writeRepeatable(request.get().writing(), command, ofResult);
   }
 
   /**

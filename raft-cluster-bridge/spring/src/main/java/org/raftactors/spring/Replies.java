@@ -16,6 +16,7 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.http.HttpEntity;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageConversionException;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.async.AsyncRequestTimeoutException;
@@ -124,6 +125,11 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
       return send(response, 422, "This " + Requests.ID + " was used for another request.");
     } else if (isOfNode && failure instanceof HttpMessageNotReadableException) {
       return send(response, 400, JsonFields.describe(failure));
+    } else if (isOfNode
+        && failure.getClass() == HttpMessageConversionException.class
+        && request.getAttribute(Requests.BODY) instanceof byte[] json) {
+      // Jackson takes a field that is repeated at the end for a fault of the record.
+      return JsonFields.describeRepeated(json).map(text -> send(response, 400, text)).orElse(null);
     } else if (isOfNode && failure instanceof AsyncRequestTimeoutException) {
       // Spring would answer 503, although a write may still be applied.
       return send(response, 504, "Unknown: there is no outcome yet. Retry with the same id.");

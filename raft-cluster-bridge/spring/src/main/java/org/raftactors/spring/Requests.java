@@ -3,6 +3,7 @@ package org.raftactors.spring;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.security.Principal;
@@ -49,6 +50,25 @@ final class Requests {
     }
   }
 
+  /** A request that notes whether its route has begun a write. */
+  static final class Current extends WebRequest {
+    volatile boolean hasWrite;
+
+    private Current(HttpServletRequest servlet, byte[] body) {
+      super(
+          servlet.getMethod(),
+          UriUtils.decode(servlet.getRequestURI(), UTF_8),
+          Objects.requireNonNullElse(servlet.getQueryString(), ""),
+          body,
+          headers(servlet)::get);
+    }
+
+    Current writing() {
+      hasWrite = true;
+      return this;
+    }
+  }
+
   private Requests() {}
 
   static @Nullable HttpServletRequest servlet() {
@@ -57,14 +77,14 @@ final class Requests {
         : null;
   }
 
-  static WebRequest current() {
+  static Current current() {
     HttpServletRequest servlet = servlet();
     if (servlet == null) {
       throw new IllegalStateException(
           "This thread has no request of Spring MVC. Call RaftHttp.forRequest() in the controller's"
               + " method and use its result in later stages, or use the RaftClient");
     }
-    if (servlet.getAttribute(REQUEST) instanceof WebRequest known) {
+    if (servlet.getAttribute(REQUEST) instanceof Current known) {
       return known;
     }
     var context = RequestContextUtils.findWebApplicationContext(servlet);
@@ -73,13 +93,8 @@ final class Requests {
       throw new IllegalStateException( // Spring would send each reply as JSON, with 200.
           "RaftHttp needs DelegatingWebMvcConfiguration instead of WebMvcConfigurationSupport");
     }
-    var request =
-        new WebRequest(
-            servlet.getMethod(),
-            UriUtils.decode(servlet.getRequestURI(), UTF_8),
-            Objects.requireNonNullElse(servlet.getQueryString(), ""),
-            servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context),
-            headers(servlet)::get);
+    byte[] body = servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context);
+    var request = new Current(servlet, body);
     Principal caller = servlet.getUserPrincipal();
     if (caller != null && StringUtils.hasLength(caller.getName())) {
       request.withCaller(caller.getName());
@@ -136,8 +151,11 @@ final class Requests {
         return bodies.bounded(unread.length > 0 ? unread : fields);
       }
       boolean isSent = length > 0 || servlet.getHeader("Transfer-Encoding") != null;
-      boolean wasRead = isSent && servlet.getInputStream().isFinished();
-      byte[] body = bodies.bounded(bodies.read(servlet.getInputStream()));
+      ServletInputStream stream = servlet.getInputStream(); // For a function, this keeps the body.
+      boolean wasRead = isSent && stream.isFinished();
+      byte[] body =
+          bodies.bounded(
+              servlet.getAttribute(BODY) instanceof byte[] kept ? kept : bodies.read(stream));
       if (wasRead || body.length < length) {
         throw new IllegalStateException(
             "The body has been read, so RaftHttp cannot tell a retry from another request. Take the"

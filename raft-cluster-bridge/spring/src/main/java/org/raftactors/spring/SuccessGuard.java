@@ -8,12 +8,15 @@ import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebRequest;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
@@ -25,6 +28,12 @@ import org.springframework.web.filter.OncePerRequestFilter;
 final class SuccessGuard extends OncePerRequestFilter {
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(SuccessGuard.class));
+  private final Supplier<BodyAdvice> bodies;
+
+  /** The web server makes its filters, and would hide the exit code of a wrong setting. */
+  SuccessGuard(ObjectProvider<BodyAdvice> bodies) {
+    this.bodies = SingletonSupplier.of(bodies::getObject);
+  }
 
   @Override
   protected boolean shouldNotFilterAsyncDispatch() {
@@ -36,7 +45,8 @@ final class SuccessGuard extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     var guarded = new Guarded(request, response);
-    chain.doFilter(request, guarded);
+    boolean hasId = request.getHeader(Requests.ID) != null;
+    chain.doFilter(hasId ? new KeptBody(request, bodies.get()) : request, guarded);
     if (!request.isAsyncStarted()) {
       guarded.beginBody();
     }

@@ -25,7 +25,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 /** The beans of a node whose application has Spring MVC. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(WebMvcConfigurer.class)
-@Import(SuccessGuard.class)
+@Import({SuccessGuard.class, SecondPass.class, SecondPassSecurity.class})
 final class WebBeans implements WebMvcConfigurer, ApplicationListener<ContextClosedEvent> {
 
   private final ApplicationContext context;

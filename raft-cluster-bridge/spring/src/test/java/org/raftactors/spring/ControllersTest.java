@@ -2,8 +2,11 @@ package org.raftactors.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +51,10 @@ class ControllersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"add", "indirect"})
-  void retry_getsTheFirstAnswer_unlessItsTargetOrBodyDiffers(String name) {
-    String path = "/" + name;
+  @CsvSource({"add", "indirect", "function/plain", "function/bound"})
+  void retry_getsTheFirstAnswer_unlessItsTargetOrBodyDiffers(String route) {
+    String path = "/" + route;
+    String name = route.replace('/', '-');
     assertThat(answer(path, add(name, 2), ID, "1")).isEqualTo("200 {\"sum\":2}");
     assertThat(answer(path, add(name, 2), ID, "1")).isEqualTo("200 {\"sum\":2}");
     assertThat(answer(path, add(name, 4), ID, "1")).startsWith("422 ");
@@ -104,6 +108,55 @@ class ControllersTest {
         .doesNotContainKeys("cache-control", "x-content-type-options");
   }
 
+  private HttpResponse<String> gated(String route, String limit, String token, String name) {
+    String[] headers = {
+      ID, "1", "Authorization", "Bearer " + token, "Limit", limit, "Ticket", name
+    };
+    return Tally.send(context, "/gated/" + route, add(name, 1), headers).join();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "write, none",
+    "write, filter",
+    "write, exception",
+    "write, error",
+    "write, body",
+    "later, body",
+    "bare, filter",
+    "bare, body"
+  })
+  void appliedWrite_isAnswered_whenItsSecondPassWouldBeRefused(String route, String limit) {
+    String name = route + "-" + limit;
+    var answer = gated(route, limit, "good", name);
+
+    assertThat(answer.statusCode() + " " + answer.body()).isEqualTo("200 {\"sum\":1}");
+    assertThat(answer.headers().map()).containsKey("x-frame-options");
+    assertThat(answer.headers().map()).doesNotContainKey("retry-after");
+    List<String> calls = context.getBean(Gates.class).calls.getOrDefault(name, List.of());
+    await().atMost(Duration.ofMinutes(3)).until(() -> calls.contains("end 200"));
+  }
+
+  @Test
+  void secondPass_keepsTheUser_forReadsHandlersAndErrorPages() {
+    assertThat(gated("read", "none", "good", "read").body()).isEqualTo("{\"sum\":0}");
+    assertThat(gated("user", "none", "good", "user").body()).isEqualTo("ann");
+    assertThat(gated("conflict", "none", "good", "conflict").statusCode()).isEqualTo(409);
+  }
+
+  @Test
+  void otherPasses_areRefusedAsWithoutTheStarter() {
+    assertThat(gated("write", "none", "bad", "refused").statusCode()).isEqualTo(403);
+    assertThat(gated("read", "filter", "good", "refused").statusCode()).isEqualTo(429);
+    assertThat(gated("write", "filter", "good", "refused").statusCode()).isEqualTo(429);
+    assertThat(gated("write", "body", "good", "refused").statusCode()).isEqualTo(429);
+    assertThat(answer("/sums/refused", null)).isEqualTo("200 {\"sum\":0}");
+
+    assertThat(gated("read", "body", "good", "limited").statusCode()).isEqualTo(429);
+    assertThat(gated("foreign", "none", "good", "foreign").statusCode()).isEqualTo(403);
+    assertThat(gated("forward", "none", "good", "forward").statusCode()).isEqualTo(403);
+  }
+
   @Test
   void deliberate202_isKept() {
     assertThat(answer("/careless/accepted?by=0", "", ID, "1")).startsWith("202 ");
@@ -141,7 +194,7 @@ class ControllersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"/add", "/indirect", "/unread"})
+  @CsvSource({"/add", "/indirect", "/unread", "/function/plain"})
   void largeBody_gets413(String path) {
     assertThat(answer(path, add("x".repeat(2000), 1), ID, "large"))
         .startsWith("413 ")
@@ -174,6 +227,13 @@ class ControllersTest {
           /add    | {"name":                                  | is not valid
           /add    | ~~                                        | needs a body
           /add    | null                                      | needs a body
+          /add    | {"name":"a","by":1,"by":2}                | Duplicate field 'by'
+          /add    | {"by":1,"by":2,"name":"a"}                | Duplicate field 'by'
+          /visits | {"day":1}                                 | field 'day' must be a name
+          /visits | {"day":"1"}                               | field 'day'
+          /visits | {"hours":"NaN"}                           | field 'hours' must be finite
+          /visits | {"hours":1e999}                           | field 'hours' must be finite
+          /visits | {"at":1799000000000}                      | field 'at' must be a text in ISO
           /bare   | {"by":1}                                  | field 'name'
           /orders | {}                                        | field 'lines'
           /orders | {"lines":[],"tip":1e99999999}             | field 'tip' must have an exponent
@@ -197,6 +257,8 @@ class ControllersTest {
     assertThat(answer("/orders", "{\"lines\":[{\"sku\":\"a\",\"count\":0}]}"))
         .isEqualTo("200 lines 1");
     assertThat(answer("/shares", "{\"cents\":[0,1]}")).isEqualTo("200 shares 2");
+    String visit = "{\"day\":\"MONDAY\",\"floor\":0,\"at\":1799000000,\"hours\":1.5}";
+    assertThat(answer("/visits", visit)).isEqualTo("200 floor GROUND");
     assertThat(answer("/bytes", "[1.5]")).isEqualTo("200 bytes 5");
   }
 

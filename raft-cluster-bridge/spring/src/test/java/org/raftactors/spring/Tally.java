@@ -1,7 +1,9 @@
 package org.raftactors.spring;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import jakarta.servlet.Filter;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
@@ -13,7 +15,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.Principal;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -57,7 +61,7 @@ import org.springframework.web.servlet.view.RedirectView;
 /** The application of the tests, which compiles with both versions of Spring Boot. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({Tally.Routes.class, Tally.OtherRoutes.class, Tally.CarelessRoutes.class})
+@Import({Tally.Routes.class, Tally.OtherRoutes.class, Tally.CarelessRoutes.class, Gates.class})
 class Tally {
 
   record Add(String name, int by) {}
@@ -78,6 +82,21 @@ class Tally {
 
   @SuppressWarnings("ArrayRecordComponent") // Applications have such records.
   record Shares(long[] cents, OptionalLong fee) {}
+
+  enum Floor {
+    GROUND;
+
+    @JsonValue
+    int number() {
+      return 0;
+    }
+  }
+
+  record Visit(
+      @Nullable DayOfWeek day,
+      @Nullable Floor floor,
+      @Nullable Instant at,
+      @Nullable Double hours) {}
 
   static final Codecs<Add, String, Sum> CODECS =
       Codecs.of(Add.class, String.class, Sum.class).withKeys(Add::name, name -> name);
@@ -110,6 +129,7 @@ class Tally {
   @Bean
   RouterFunction<ServerResponse> functions(RaftHttp<Add, String, Sum> raft) {
     return RouterFunctions.route()
+        .POST("/function/{order}", it -> writeBody(raft, it))
         .POST("/careless/function", it -> ServerResponse.ok().body(raft.write(addOf(it))))
         .POST(
             "/careless/async",
@@ -130,11 +150,21 @@ class Tally {
           new HttpServletRequestWrapper((HttpServletRequest) request) {
             @Override
             public @Nullable Principal getUserPrincipal() {
-              return name == null ? null : () -> name;
+              return name == null ? super.getUserPrincipal() : () -> name;
             }
           },
           response);
     };
+  }
+
+  private static ServerResponse writeBody(RaftHttp<Add, String, Sum> raft, ServerRequest request)
+      throws ServletException, IOException {
+    var steps = request.pathVariable("order").equals("bound") ? raft.forRequest() : raft;
+    return ServerResponse.async(
+        steps
+            .write(request.body(Add.class))
+            .thenApply(reply -> ServerResponse.status(reply.status()).body(reply.body()))
+            .toCompletableFuture());
   }
 
   private static Add addOf(ServerRequest request) {
@@ -301,6 +331,11 @@ class Tally {
     @PostMapping("/shares")
     String shares(@RequestBody Shares shares) {
       return "shares " + shares.cents().length;
+    }
+
+    @PostMapping("/visits")
+    String visit(@RequestBody Visit visit) {
+      return "floor " + visit.floor();
     }
 
     @PostMapping("/bytes")
