@@ -1,5 +1,7 @@
 package org.raftactors.codec.cbor;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -12,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualKeyDeserializer;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -23,7 +26,11 @@ import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
@@ -51,7 +58,7 @@ final class CborConversions extends BeanDeserializerModifier {
           ClassUtil.isNonStaticInnerClass(type)
               ? reader
               : CborSkipGuard.of(CborSetterGuard.ifNeeded(ofClass, writing), bean, writing);
-      return CborClassGuard.ifNeeded(guarded, ofClass.getValueInstantiator(), bean);
+      return keepingItem(guarded, ofClass.getValueInstantiator(), bean);
     }
     // Jackson describes a Long as a long, so only the reader knows which of them is declared.
     boolean isOfPlatform =
@@ -59,7 +66,7 @@ final class CborConversions extends BeanDeserializerModifier {
             || ClassUtil.isJDKClass(type)
             || type.getName().startsWith("scala.math.");
     return reader instanceof StdScalarDeserializer && isOfPlatform
-        ? new CborScalarGuard(reader, "", reader.handledType())
+        ? new CborScalarGuard(reader, reader.handledType(), null)
         : reader;
   }
 
@@ -70,7 +77,7 @@ final class CborConversions extends BeanDeserializerModifier {
       BeanDescription bean,
       JsonDeserializer<?> reader) {
     return reader instanceof EnumDeserializer || ClassUtil.isJDKClass(type.getRawClass())
-        ? new CborScalarGuard(reader, "", type.getRawClass())
+        ? new CborScalarGuard(reader, type.getRawClass(), null)
         : reader;
   }
 
@@ -81,7 +88,7 @@ final class CborConversions extends BeanDeserializerModifier {
       BeanDescription bean,
       JsonDeserializer<?> reader) {
     return reader instanceof StdScalarDeserializer // OptionalLong and its relatives
-        ? new CborScalarGuard(reader, "", type.getRawClass())
+        ? new CborScalarGuard(reader, type.getRawClass(), null)
         : reader;
   }
 
@@ -92,7 +99,7 @@ final class CborConversions extends BeanDeserializerModifier {
       BeanDescription bean,
       JsonDeserializer<?> reader) {
     return type.getContentType().isPrimitive()
-        ? new CborScalarGuard(reader, "", type.getRawClass())
+        ? new CborScalarGuard(reader, type.getRawClass(), null)
         : reader;
   }
 
@@ -102,7 +109,7 @@ final class CborConversions extends BeanDeserializerModifier {
       CollectionType type,
       BeanDescription bean,
       JsonDeserializer<?> reader) {
-    return type.isTypeOrSubTypeOf(Set.class) ? new CborSizeGuard(reader, "") : reader;
+    return type.isTypeOrSubTypeOf(Set.class) ? keepingSize(reader) : reader;
   }
 
   @Override
@@ -111,9 +118,7 @@ final class CborConversions extends BeanDeserializerModifier {
       CollectionLikeType type,
       BeanDescription bean,
       JsonDeserializer<?> reader) {
-    return type.isTypeOrSubTypeOf(scala.collection.Set.class)
-        ? new CborSizeGuard(reader, "")
-        : reader;
+    return type.isTypeOrSubTypeOf(scala.collection.Set.class) ? keepingSize(reader) : reader;
   }
 
   @Override
@@ -131,15 +136,90 @@ final class CborConversions extends BeanDeserializerModifier {
       MapLikeType type,
       BeanDescription bean,
       JsonDeserializer<?> reader) {
-    return takesAnyText(type.getKeyType()) ? reader : new CborSizeGuard(reader, "");
+    return takesAnyText(type.getKeyType()) ? reader : keepingSize(reader);
   }
 
   @Override
   public KeyDeserializer modifyKeyDeserializer(
       DeserializationConfig config, JavaType type, KeyDeserializer reader) {
     return !takesAnyText(type) && (type.isEnumType() || ClassUtil.isJDKClass(type.getRawClass()))
-        ? new KeyGuard(reader, "", type.getRawClass())
+        ? new KeyGuard(reader, type.getRawClass(), null)
         : reader;
+  }
+
+  /**
+   * Notices that a set or a map has fewer elements than were stored, because some are now equal.
+   */
+  private static CborGuard keepingSize(JsonDeserializer<?> reader) {
+    return new CborGuard(
+        reader,
+        field ->
+            CborGuard.isLenient(field)
+                ? null
+                : sizeRule(new CborDoubt(field, reader.handledType())));
+  }
+
+  private static CborGuard.Rule sizeRule(CborDoubt doubt) {
+    return (in, context, jackson) -> {
+      if (!in.currentToken().isStructStart()) {
+        return jackson.read(in);
+      }
+      CborElements stored = new CborElements(in, element -> true);
+      Object read = jackson.read(stored);
+      if (sizeOf(read) < stored.count()) {
+        doubt.note("a collection with equal elements or keys", String.valueOf(stored.count()));
+      }
+      return read;
+    };
+  }
+
+  private static int sizeOf(@Nullable Object read) {
+    if (read instanceof Collection<?> all) {
+      return all.size();
+    } else if (read instanceof Map<?, ?> map) {
+      return map.size();
+    }
+    return read instanceof scala.collection.Iterable<?> all ? all.size() : Integer.MAX_VALUE;
+  }
+
+  /**
+   * Watches a class that Jackson can make from a single text, number or boolean, such as {@code
+   * record Cents(@JsonValue long value)}. Jackson converts that item without the reader of its
+   * type.
+   */
+  private static JsonDeserializer<?> keepingItem(
+      JsonDeserializer<?> reader, ValueInstantiator makes, BeanDescription bean) {
+    List<CborItems.Rule> rules = CborItems.takenBy(makes);
+    if (rules.isEmpty() || reader.getObjectIdReader() != null) {
+      return reader;
+    }
+    // A constructor such as Account(long id) does not say that a number is an account.
+    boolean isMeant =
+        bean.findJsonValueAccessor() != null
+            || Stream.concat(bean.getConstructors().stream(), bean.getFactoryMethods().stream())
+                .anyMatch(it -> it.getParameterCount() == 1 && it.hasAnnotation(JsonCreator.class));
+    List<CborItems.Rule> meant = isMeant ? rules : List.of();
+    return new CborGuard(
+        reader,
+        field -> {
+          boolean readsIds = field != null && field.getAnnotation(JsonIdentityInfo.class) != null;
+          return readsIds || CborGuard.isLenient(field)
+              ? null
+              : itemRule(meant, new CborDoubt(field, reader.handledType()));
+        });
+  }
+
+  private static CborGuard.Rule itemRule(List<CborItems.Rule> rules, CborDoubt doubt) {
+    return (in, context, jackson) -> {
+      boolean isAdmitted = !in.currentToken().isScalarValue();
+      for (CborItems.Rule rule : rules) {
+        isAdmitted = isAdmitted || rule.admits(in);
+      }
+      if (!isAdmitted) {
+        doubt.note(in.currentToken(), CborItems.contentOf(in));
+      }
+      return jackson.read(in);
+    };
   }
 
   private static boolean takesAnyText(JavaType key) {
@@ -148,14 +228,16 @@ final class CborConversions extends BeanDeserializerModifier {
 
   /** Jackson gives each key of a map as a text, also one that is stored as a number. */
   private static final class KeyGuard extends KeyDeserializer implements ContextualKeyDeserializer {
-    private final KeyDeserializer reader;
-    private final String place;
-    private final Class<?> type;
+    private static final String KEY = "the key of a map";
 
-    KeyGuard(KeyDeserializer reader, String place, Class<?> type) {
+    private final KeyDeserializer reader;
+    private final Class<?> type;
+    private final CborDoubt doubt;
+
+    KeyGuard(KeyDeserializer reader, Class<?> type, @Nullable BeanProperty field) {
       this.reader = reader;
-      this.place = place;
       this.type = type;
+      this.doubt = new CborDoubt(field, type);
     }
 
     @Override
@@ -166,9 +248,7 @@ final class CborConversions extends BeanDeserializerModifier {
           reader instanceof ContextualKeyDeserializer it
               ? it.createContextual(context, property)
               : reader;
-      return CborGuard.asksForConversions(property)
-          ? own
-          : new KeyGuard(own, CborDoubt.placeOf(property), type);
+      return CborGuard.isLenient(property) ? own : new KeyGuard(own, type, property);
     }
 
     @Override
@@ -178,17 +258,14 @@ final class CborConversions extends BeanDeserializerModifier {
       try {
         read = reader.deserializeKey(text, context);
       } catch (MismatchedInputException e) {
+        String advice = CborDoubt.conversion(KEY, type);
         throw MismatchedInputException.from(context.getParser(), type, e.getOriginalMessage())
-            .withCause(new CodecException(problem(), problem(), e));
+            .withCause(new CodecException(advice, advice, e));
       }
       if (read == null || !CborItems.keepsText(text, read)) {
-        new CborDoubt(place, problem(), text).note();
+        doubt.note(KEY, text);
       }
       return read;
-    }
-
-    private String problem() {
-      return CborDoubt.conversion("the key of a map", type);
     }
   }
 }

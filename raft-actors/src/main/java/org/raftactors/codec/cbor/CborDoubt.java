@@ -4,20 +4,32 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import java.util.Date;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.Replaying;
 
 /**
- * A stored item that {@link CborItems} does not list for its declared type. Reading goes on, and
- * {@link CborExactReader} decides at the end, because annotations can make a class write any item.
- *
- * @param place names the field and its class, and is empty for a whole value
- * @param problem says what is stored and what to do, without any data
- * @param item the stored data, which no message may show
+ * Notes the stored items of one field that {@link CborItems} does not list for its declared type.
+ * Reading goes on, and {@link CborExactReader} decides at the end, because annotations can make a
+ * class write any item.
  */
-record CborDoubt(String place, String problem, Object item) {
+final class CborDoubt {
 
-  static String placeOf(@Nullable BeanProperty property) {
+  /** Names the field and its class, and is empty for a whole value. */
+  private final String place;
+
+  private final Class<?> declared;
+
+  /** The advice for each kind of item, because a list can have a doubt about each element. */
+  private final Map<String, String> advice = new ConcurrentHashMap<>();
+
+  CborDoubt(@Nullable BeanProperty field, Class<?> declared) {
+    this.place = placeOf(field);
+    this.declared = declared;
+  }
+
+  private static String placeOf(@Nullable BeanProperty property) {
     if (property == null || property.getMember() == null) {
       return "";
     }
@@ -47,14 +59,19 @@ record CborDoubt(String place, String problem, Object item) {
         : text;
   }
 
-  void note() {
-    CborDoubts.note(this);
+  void note(JsonToken stored, String item) {
+    String kind = CborItems.kindOf(stored);
+    CborDoubts.note(advice.computeIfAbsent(kind, it -> place + conversion(stored, declared)), item);
+  }
+
+  void note(String stored, String item) {
+    CborDoubts.note(advice.computeIfAbsent(stored, it -> place + conversion(it, declared)), item);
   }
 
   /** Notes that a stored field or name is skipped, unless the reader must accept that. */
-  static void noteSkipped(DeserializationContext context, String problem, String name) {
+  static void noteSkipped(DeserializationContext context, String advice, String name) {
     if (context.getAttribute(CborExactReader.IS_EXACT) != null && !Replaying.isRestoring()) {
-      new CborDoubt("", problem, name).note();
+      CborDoubts.note(advice, name);
     }
   }
 }

@@ -1,6 +1,5 @@
 package org.raftactors.codec.cbor;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,8 +17,6 @@ final class CborDoubts {
   // The constants of the hash function FNV-1a.
   private static final long BASIS = 0xcbf29ce484222325L;
   private static final long PRIME = 0x100000001b3L;
-
-  private record Kind(String place, String problem) {}
 
   /** A set of hashes without an object for each. */
   private static final class Hashes {
@@ -52,20 +49,23 @@ final class CborDoubts {
     }
   }
 
-  private final Map<Kind, Hashes> items = new LinkedHashMap<>();
+  private final Map<String, Hashes> items = new LinkedHashMap<>();
 
   private CborDoubts() {}
 
-  static void note(CborDoubt doubt) {
+  /**
+   * Notes a doubt of this thread's reading.
+   *
+   * @param advice names the field, what is stored and what to do, without any data
+   * @param item the stored data, which no message may show
+   */
+  static void note(String advice, String item) {
     CborDoubts noted = NOTED.get();
     if (noted == null) {
       noted = new CborDoubts();
       NOTED.set(noted);
     }
-    noted
-        .items
-        .computeIfAbsent(new Kind(doubt.place(), doubt.problem()), kind -> new Hashes())
-        .add(hashOf(doubt.item()));
+    noted.items.computeIfAbsent(advice, it -> new Hashes()).add(hashOf(item));
   }
 
   /** Replaces the doubts of this thread, and returns the earlier ones. Null stands for none. */
@@ -80,24 +80,17 @@ final class CborDoubts {
 
   /** Returns the advice for the first doubt that is not among the others, or null. */
   @Nullable String firstNotIn(@Nullable CborDoubts others) {
-    for (Map.Entry<Kind, Hashes> each : items.entrySet()) {
+    for (Map.Entry<String, Hashes> each : items.entrySet()) {
       Hashes excused = others == null ? null : others.items.get(each.getKey());
       if (excused == null || !excused.containsAll(each.getValue())) {
-        return each.getKey().place() + each.getKey().problem();
+        return each.getKey();
       }
     }
     return null;
   }
 
-  private static long hashOf(Object item) {
+  private static long hashOf(String text) {
     long hash = BASIS;
-    if (item instanceof ByteBuffer bytes) {
-      for (int i = 0; i < bytes.limit(); i++) {
-        hash = (hash ^ (bytes.get(i) & 0xff)) * PRIME;
-      }
-      return hash;
-    }
-    String text = item.toString();
     for (int i = 0; i < text.length(); i++) {
       hash = (hash ^ text.charAt(i)) * PRIME;
     }

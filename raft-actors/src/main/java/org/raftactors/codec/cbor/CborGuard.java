@@ -3,7 +3,6 @@ package org.raftactors.codec.cbor;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
@@ -12,72 +11,96 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Watches one of Jackson's readers, and knows the field that it reads. It changes no value. A field
- * with {@code @JsonFormat(lenient = TRUE)} has no guard.
- */
-abstract class CborGuard extends DelegatingDeserializer {
-
+/** Puts a rule around one of Jackson's readers. The rule may depend on the field that it reads. */
+class CborGuard extends DelegatingDeserializer {
   private static final long serialVersionUID = 1L;
 
-  /** As in {@link CborDoubt}. */
-  final String place;
+  /** Lets Jackson read the value at which a parser stands. */
+  @FunctionalInterface
+  interface Jackson {
+    @Nullable Object read(JsonParser in) throws IOException;
+  }
 
-  /** The text for each kind of item, because a list can have a doubt about each of its elements. */
-  private final transient Map<JsonToken, String> problems = new ConcurrentHashMap<>();
+  /** Reads a value by calling Jackson once, and watches or corrects that. */
+  @FunctionalInterface
+  interface Rule {
+    @Nullable Object read(JsonParser in, DeserializationContext context, Jackson jackson)
+        throws IOException;
+  }
 
-  CborGuard(JsonDeserializer<?> reader, String place) {
+  /** Gives the rule of a field, or of a whole value. The rule is null where none is needed. */
+  private final transient Function<@Nullable BeanProperty, @Nullable Rule> rules;
+
+  private final transient @Nullable Rule rule;
+
+  CborGuard(JsonDeserializer<?> reader, Function<@Nullable BeanProperty, @Nullable Rule> rules) {
+    this(reader, rules, rules.apply(null));
+  }
+
+  private CborGuard(
+      JsonDeserializer<?> reader,
+      Function<@Nullable BeanProperty, @Nullable Rule> rules,
+      @Nullable Rule rule) {
     super(reader);
-    this.place = place;
+    this.rules = rules;
+    this.rule = rule;
   }
 
-  abstract CborGuard around(JsonDeserializer<?> reader, String at);
-
-  @Override
-  protected final JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-    return around(reader, place);
-  }
-
-  @Override
-  public final JsonDeserializer<?> createContextual(
-      DeserializationContext context, @Nullable BeanProperty property) throws JsonMappingException {
-    JavaType type =
-        Objects.requireNonNullElseGet(
-            context.getContextualType(), () -> context.constructType(handledType()));
-    JsonDeserializer<?> reader = context.handlePrimaryContextualization(_delegatee, property, type);
-    return forField(reader, property);
-  }
-
-  /** Returns the reader with a guard, or without one if the field needs none. */
-  JsonDeserializer<?> forField(JsonDeserializer<?> reader, @Nullable BeanProperty property) {
-    return asksForConversions(property) ? reader : around(reader, CborDoubt.placeOf(property));
-  }
-
-  static boolean asksForConversions(@Nullable BeanProperty property) {
-    JsonFormat format = property == null ? null : property.getAnnotation(JsonFormat.class);
+  /** Such a field has no guard against conversions. */
+  static boolean isLenient(@Nullable BeanProperty field) {
+    JsonFormat format = field == null ? null : field.getAnnotation(JsonFormat.class);
     return format != null && format.lenient() == OptBoolean.TRUE;
   }
 
   @Override
-  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Jackson asks whether it is the same.
-  public final JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
+  protected JsonDeserializer<Object> newDelegatingInstance(JsonDeserializer<?> reader) {
+    return new CborGuard(reader, rules, rule);
+  }
+
+  @Override
+  public JsonDeserializer<?> createContextual(
+      DeserializationContext context, @Nullable BeanProperty field) throws JsonMappingException {
+    JsonDeserializer<?> reader = readerOf(_delegatee, context, field);
+    Rule ofField = rules.apply(field);
+    return ofField == null ? reader : new CborGuard(reader, rules, ofField);
+  }
+
+  /** Returns Jackson's reader as it is set up for one field. */
+  static JsonDeserializer<?> readerOf(
+      JsonDeserializer<?> reader, DeserializationContext context, @Nullable BeanProperty field)
+      throws JsonMappingException {
+    JavaType type =
+        Objects.requireNonNullElseGet(
+            context.getContextualType(), () -> context.constructType(reader.handledType()));
+    return context.handlePrimaryContextualization(reader, field, type);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // Jackson asks whether it is the same.
+  public JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
     JsonDeserializer<?> unwrapping = _delegatee.unwrappingDeserializer(names);
-    return unwrapping == _delegatee ? this : around(unwrapping, place);
+    return unwrapping == _delegatee ? this : newDelegatingInstance(unwrapping);
   }
 
-  /** Returns a doubt about the item at which the parser stands. */
-  final CborDoubt doubtOf(JsonParser in, Class<?> declared) throws IOException {
-    return doubtOf(in.currentToken(), CborItems.contentOf(in), declared);
+  @Override
+  public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
+      throws IOException {
+    return read(in, context, from -> _delegatee.deserialize(from, context));
   }
 
-  /** One guard must always name the same declared type. */
-  final CborDoubt doubtOf(JsonToken kind, Object item, Class<?> declared) {
-    String problem = problems.computeIfAbsent(kind, it -> CborDoubt.conversion(it, declared));
-    return new CborDoubt(place, problem, item);
+  /** Jackson fills an existing value if a field is merged, or has a getter but no setter. */
+  @Override
+  public @Nullable Object deserialize(JsonParser in, DeserializationContext context, Object into)
+      throws IOException {
+    return read(in, context, from -> super.deserialize(from, context, into));
+  }
+
+  private @Nullable Object read(JsonParser in, DeserializationContext context, Jackson jackson)
+      throws IOException {
+    return rule == null ? jackson.read(in) : rule.read(in, context, jackson);
   }
 }

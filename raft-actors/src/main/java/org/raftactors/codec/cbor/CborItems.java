@@ -4,10 +4,12 @@ import static java.util.Map.entry;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,6 +22,7 @@ import java.time.YearMonth;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -31,7 +34,9 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +59,7 @@ final class CborItems {
 
   private static final Rule LONG = in -> isWhole(in, Long.MIN_VALUE, Long.MAX_VALUE);
   static final Rule INT = in -> isWhole(in, Integer.MIN_VALUE, Integer.MAX_VALUE);
+  private static final Rule DOUBLE = in -> isFloating(in, Number::doubleValue);
   private static final Rule BOOLEAN = in -> in.currentToken().isBoolean();
   private static final Rule TEXT = in -> in.hasToken(JsonToken.VALUE_STRING);
   private static final Rule BINARY = in -> in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT);
@@ -72,9 +78,9 @@ final class CborItems {
           entry(BigInteger.class, in -> wholeOf(in) != null),
           entry(scala.math.BigInt.class, in -> wholeOf(in) != null),
           entry(scala.math.BigDecimal.class, in -> in.currentToken().isNumeric()),
-          entry(Double.class, CborItems::isDouble),
-          entry(OptionalDouble.class, CborItems::isDouble),
-          entry(Float.class, CborItems::isFloat),
+          entry(Double.class, DOUBLE),
+          entry(OptionalDouble.class, DOUBLE),
+          entry(Float.class, in -> isFloating(in, Number::floatValue)),
           entry(BigDecimal.class, in -> in.currentToken().isNumeric()),
           entry(Number.class, in -> in.currentToken().isNumeric()),
           entry(Boolean.class, BOOLEAN),
@@ -106,6 +112,21 @@ final class CborItems {
       return JsonParser::isExpectedStartArrayToken;
     }
     return RULES.getOrDefault(type, in -> false);
+  }
+
+  /** Returns the items from which the constructors and factories of a class can make it. */
+  static List<Rule> takenBy(ValueInstantiator makes) {
+    return Stream.of(
+            entry(TEXT, makes.canCreateFromString()),
+            entry(BOOLEAN, makes.canCreateFromBoolean()),
+            entry(INT, makes.canCreateFromInt()),
+            entry(LONG, makes.canCreateFromLong()),
+            entry(of(BigInteger.class), makes.canCreateFromBigInteger()),
+            entry(DOUBLE, makes.canCreateFromDouble()),
+            entry(of(BigDecimal.class), makes.canCreateFromBigDecimal()))
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   static boolean takesListOfNumbers(Class<?> type) {
@@ -168,36 +189,19 @@ final class CborItems {
   }
 
   /** A decimal fits if it is printed with the same digits, and any other number if it is equal. */
-  private static boolean isDouble(JsonParser in) throws IOException {
-    if (isFloatingPoint(in)) {
-      return true;
+  private static boolean isFloating(JsonParser in, UnaryOperator<Number> narrowing)
+      throws IOException {
+    boolean isDecimal = in.hasToken(JsonToken.VALUE_NUMBER_FLOAT);
+    if (isDecimal && in.getNumberType() != JsonParser.NumberType.BIG_DECIMAL) {
+      Number stored = in.getNumberValue();
+      return Double.compare(stored.doubleValue(), narrowing.apply(stored).doubleValue()) == 0;
     }
     BigDecimal number = amountOf(in);
-    double near = number == null ? Double.NaN : number.doubleValue();
+    Number near = number == null ? Double.NaN : narrowing.apply(number);
     return number != null
-        && Double.isFinite(near)
-        && (number.compareTo(new BigDecimal(near)) == 0
-            || (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
-                && number.compareTo(BigDecimal.valueOf(near)) == 0));
-  }
-
-  private static boolean isFloat(JsonParser in) throws IOException {
-    if (isFloatingPoint(in)) {
-      double number = in.getNumberValue().doubleValue();
-      return Double.compare(number, (float) number) == 0;
-    }
-    BigDecimal number = amountOf(in);
-    float near = number == null ? Float.NaN : number.floatValue();
-    return number != null
-        && Float.isFinite(near)
-        && (number.compareTo(new BigDecimal(near)) == 0
-            || (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
-                && number.compareTo(new BigDecimal(Float.toString(near))) == 0));
-  }
-
-  private static boolean isFloatingPoint(JsonParser in) throws IOException {
-    return in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
-        && in.getNumberType() != JsonParser.NumberType.BIG_DECIMAL;
+        && Double.isFinite(near.doubleValue())
+        && (number.compareTo(new BigDecimal(near.doubleValue())) == 0
+            || (isDecimal && number.compareTo(new BigDecimal(near.toString())) == 0));
   }
 
   /** Returns the exact value of a finite number, unless it has the form of a time. */
@@ -251,14 +255,11 @@ final class CborItems {
   }
 
   /** Returns the content of a single item, to be compared with that of another one. */
-  static Object contentOf(JsonParser in) throws IOException {
-    JsonToken token = in.currentToken();
-    if (token.isNumeric()) {
-      return in.getNumberValue().toString();
-    } else if (token == JsonToken.VALUE_EMBEDDED_OBJECT
+  static String contentOf(JsonParser in) throws IOException {
+    if (in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)
         && in.getEmbeddedObject() instanceof byte[] bytes) {
-      return ByteBuffer.wrap(bytes);
+      return new String(bytes, StandardCharsets.ISO_8859_1);
     }
-    return token == JsonToken.VALUE_STRING ? in.getText() : token;
+    return in.currentToken().isNumeric() ? in.getNumberValue().toString() : in.getText();
   }
 }

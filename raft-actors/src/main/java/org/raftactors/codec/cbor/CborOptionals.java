@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.CborCodec;
 import org.raftactors.codec.Replaying;
 import org.raftactors.codec.cbor.CborFields.Field;
@@ -60,14 +61,19 @@ final class CborOptionals extends BeanDeserializerModifier {
       DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
     // The description is that of a builder if there is one.
     if (CborProperties.unwrapped(reader) instanceof BuilderBasedDeserializer) {
-      return new CborCorrection(reader, (read, in) -> filled(read, List.of()));
+      return filling(reader, List.of());
     } else if (bean.isNonStaticInnerClass() || bean.getBeanClass().isRecord()) {
       return reader;
     }
     var others = bean.findProperties().stream().filter(CborOptionals::isOtherOption).toList();
     return others.isEmpty() && FIELDS.get(bean.getBeanClass()).isEmpty()
         ? reader
-        : new CborCorrection(reader, (read, in) -> filled(read, others));
+        : filling(reader, others);
+  }
+
+  private CborGuard filling(JsonDeserializer<?> reader, List<BeanPropertyDefinition> others) {
+    return new CborGuard(
+        reader, field -> (in, context, jackson) -> filled(jackson.read(in), others));
   }
 
   /** Finds an option whose field has another name, or a type parameter as its type. */
@@ -78,7 +84,10 @@ final class CborOptionals extends BeanDeserializerModifier {
             .allMatch(it -> it != null && ((AccessibleObject) it.getMember()).trySetAccessible());
   }
 
-  private Object filled(Object read, List<BeanPropertyDefinition> others) {
+  private @Nullable Object filled(@Nullable Object read, List<BeanPropertyDefinition> others) {
+    if (read == null) {
+      return null;
+    }
     for (Field field : FIELDS.get(read.getClass())) {
       if (showsNull(field, read)) {
         fill(read, field.member(), field.member().getRawType());

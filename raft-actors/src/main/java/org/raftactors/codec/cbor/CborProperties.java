@@ -113,11 +113,9 @@ final class CborProperties extends BeanSerializerModifier {
     }
   }
 
-  /** Returns Jackson's own reader within all guards and corrections. */
+  /** Returns Jackson's own reader within all guards. */
   static JsonDeserializer<?> unwrapped(JsonDeserializer<?> reader) {
-    return reader instanceof CborGuard || reader instanceof CborCorrection
-        ? unwrapped(reader.getDelegatee())
-        : reader;
+    return reader instanceof CborGuard ? unwrapped(reader.getDelegatee()) : reader;
   }
 
   private static String text(BeanDescription bean, String lost) {

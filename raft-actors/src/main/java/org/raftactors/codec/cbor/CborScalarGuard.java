@@ -3,9 +3,11 @@ package org.raftactors.codec.cbor;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.util.AccessPattern;
@@ -16,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
 /** Holds the items of a number, text, time, enum or array of primitives against their rule. */
-final class CborScalarGuard extends CborGuard {
+final class CborScalarGuard extends DelegatingDeserializer {
 
   private static final long serialVersionUID = 1L;
 
   private final Class<?> type;
   private final boolean takesText;
+  private final transient CborDoubt doubt;
   private final transient CborItems.Rule rule;
 
   /** The kind of item that needs no look, or null. Jackson refuses a number that is too large. */
@@ -30,8 +33,9 @@ final class CborScalarGuard extends CborGuard {
   /** The rule for the elements of a stored list, or null if the type takes no list. */
   private final transient CborItems.@Nullable Rule ofElements;
 
-  CborScalarGuard(JsonDeserializer<?> reader, String place, Class<?> type) {
-    super(reader, place);
+  CborScalarGuard(JsonDeserializer<?> reader, Class<?> type, @Nullable BeanProperty field) {
+    super(reader);
+    this.doubt = new CborDoubt(field, type);
     this.type = type;
     Class<?> boxed = boxed(type);
     this.takesText = CborItems.takesText(boxed);
@@ -53,8 +57,15 @@ final class CborScalarGuard extends CborGuard {
   }
 
   @Override
-  CborGuard around(JsonDeserializer<?> reader, String at) {
-    return new CborScalarGuard(reader, at, type);
+  protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+    return new CborScalarGuard(reader, type, null);
+  }
+
+  @Override
+  public JsonDeserializer<?> createContextual(
+      DeserializationContext context, @Nullable BeanProperty field) throws JsonMappingException {
+    JsonDeserializer<?> reader = CborGuard.readerOf(_delegatee, context, field);
+    return CborGuard.isLenient(field) ? reader : new CborScalarGuard(reader, type, field);
   }
 
   @Override
@@ -66,14 +77,14 @@ final class CborScalarGuard extends CborGuard {
         return _delegatee.deserialize(in, context);
       } else if (token == JsonToken.START_ARRAY && ofElements != null) {
         return readList(in, context, ofElements);
-      } else if (token == JsonToken.VALUE_STRING && takesText) {
-        return readText(in, context);
       }
-      CborDoubt doubt = doubtOf(in, type);
-      String text = CborExactReader.converts(context) ? in.getValueAsString() : null;
+      String item = CborItems.contentOf(in);
+      boolean isText = token == JsonToken.VALUE_STRING && takesText;
+      String text = !isText && CborExactReader.converts(context) ? in.getValueAsString() : null;
       Object read = _delegatee.deserialize(in, context);
-      if (read == null || !read.toString().equals(text)) {
-        doubt.note();
+      if (read == null
+          || !(isText ? CborItems.keepsText(item, read) : read.toString().equals(text))) {
+        doubt.note(token, item);
       }
       return read;
     } catch (JsonProcessingException | DateTimeException | NumberFormatException e) {
@@ -87,16 +98,6 @@ final class CborScalarGuard extends CborGuard {
     }
   }
 
-  private @Nullable Object readText(JsonParser in, DeserializationContext context)
-      throws IOException {
-    String text = in.getText();
-    Object read = _delegatee.deserialize(in, context);
-    if (read == null || !CborItems.keepsText(text, read)) {
-      doubtOf(JsonToken.VALUE_STRING, text, type).note();
-    }
-    return read;
-  }
-
   private @Nullable Object readList(
       JsonParser in, DeserializationContext context, CborItems.Rule each) throws IOException {
     CborElements elements = new CborElements(in, each);
@@ -104,7 +105,7 @@ final class CborScalarGuard extends CborGuard {
     JsonToken other = elements.unexpected();
     if (read == null || other != null) {
       String stored = other == null ? "a list" : "a list with " + CborItems.kindOf(other);
-      new CborDoubt(place, CborDoubt.conversion(stored, type), elements.count()).note();
+      doubt.note(stored, String.valueOf(elements.count()));
     }
     return read;
   }
@@ -126,7 +127,7 @@ final class CborScalarGuard extends CborGuard {
   @Override
   public @Nullable Object getNullValue(DeserializationContext context) throws JsonMappingException {
     if (type.isPrimitive()) {
-      new CborDoubt(place, CborDoubt.conversion("null", type), "").note();
+      doubt.note(JsonToken.VALUE_NULL, "");
     }
     return _delegatee.getNullValue(context);
   }

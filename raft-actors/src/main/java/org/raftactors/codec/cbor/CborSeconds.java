@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -67,13 +68,16 @@ final class CborSeconds extends JsonSerializer<Temporal> implements ContextualSe
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
       return bean.getBeanClass() == Duration.class || INSTANTS.contains(bean.getBeanClass())
-          ? new CborCorrection(reader, CborSeconds::correct)
+          ? new CborGuard(reader, field -> CborSeconds::read)
           : reader;
     }
   }
 
-  private static Object correct(Object read, JsonParser in) throws IOException {
-    if (!in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+  private static @Nullable Object read(
+      JsonParser in, DeserializationContext context, CborGuard.Jackson jackson) throws IOException {
+    Object read = jackson.read(in);
+    if (read == null
+        || !in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
         || !(in.getNumberValue() instanceof BigDecimal seconds)
         || seconds.signum() >= 0
         || seconds.scale() != CborItems.SCALE_OF_SECONDS) {

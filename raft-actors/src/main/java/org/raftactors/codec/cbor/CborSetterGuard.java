@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import java.io.IOException;
@@ -26,75 +25,18 @@ import org.jspecify.annotations.Nullable;
  * directly, and that it is therefore 0 or false. Any other initial value is the class's own
  * default. {@link CborMissingFields} covers the parameters of constructors.
  */
-final class CborSetterGuard extends CborGuard {
+final class CborSetterGuard implements CborGuard.Rule {
 
-  private static final long serialVersionUID = 1L;
+  private final ObjectMapper writing;
 
-  /** The assigned primitives of one class. All guards of that class share them. */
-  private static final class Primitives {
-    final ObjectMapper writing;
-    final List<String> names;
+  /** The assigned primitives of one class. */
+  private final List<String> names = new ArrayList<>();
 
-    /** A builder can make several classes. */
-    final Map<Class<?>, Map<String, AnnotatedMember>> getters = new ConcurrentHashMap<>();
+  /** A builder can make several classes. */
+  private final Map<Class<?>, Map<String, AnnotatedMember>> getters = new ConcurrentHashMap<>();
 
-    Primitives(ObjectMapper writing, List<String> names) {
-      this.writing = writing;
-      this.names = names;
-    }
-
-    Map<String, AnnotatedMember> findGetters(Class<?> type) {
-      Map<String, AnnotatedMember> found = new HashMap<>();
-      BeanDescription bean =
-          writing.getSerializationConfig().introspect(writing.constructType(type));
-      for (BeanPropertyDefinition property : bean.findProperties()) {
-        AnnotatedMember getter = property.getAccessor();
-        if (getter != null) {
-          getter.fixAccess(false);
-          found.put(property.getName(), getter);
-        }
-      }
-      return found;
-    }
-  }
-
-  /** Reads one primitive, and tells the guard of its class. */
-  private static final class Marking extends DelegatingDeserializer {
-    private static final long serialVersionUID = 1L;
-
-    private final transient Primitives of;
-    private final int index;
-
-    Marking(JsonDeserializer<?> reader, Primitives of, int index) {
-      super(reader);
-      this.of = of;
-      this.index = index;
-    }
-
-    @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
-      return new Marking(reader, of, index);
-    }
-
-    @Override
-    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      if (context.getAttribute(of) instanceof BitSet stored) {
-        stored.set(index);
-      }
-      return _delegatee.deserialize(in, context);
-    }
-  }
-
-  private final transient Primitives primitives;
-
-  private CborSetterGuard(JsonDeserializer<?> reader, String place, Primitives primitives) {
-    super(reader, place);
-    this.primitives = primitives;
-  }
-
-  /** Returns the reader itself if its class has no such primitive. */
-  static JsonDeserializer<?> ifNeeded(BeanDeserializerBase reader, ObjectMapper writing) {
-    List<String> names = new ArrayList<>();
+  private CborSetterGuard(BeanDeserializerBase reader, ObjectMapper writing) {
+    this.writing = writing;
     for (var properties = reader.properties(); properties.hasNext(); ) {
       SettableBeanProperty property = properties.next();
       if (property.getType().isPrimitive()
@@ -103,56 +45,81 @@ final class CborSetterGuard extends CborGuard {
         names.add(property.getName());
       }
     }
-    return names.isEmpty()
-        ? reader
-        : new CborSetterGuard(reader, "", new Primitives(writing, names));
   }
 
-  @Override
-  CborGuard around(JsonDeserializer<?> reader, String at) {
-    return new CborSetterGuard(reader, at, primitives);
-  }
+  /** Returns the reader itself if its class has no such primitive. */
+  static JsonDeserializer<?> ifNeeded(BeanDeserializerBase reader, ObjectMapper writing) {
+    CborSetterGuard rule = new CborSetterGuard(reader, writing);
+    if (rule.names.isEmpty()) {
+      return reader;
+    }
+    return new CborGuard(reader, field -> CborGuard.isLenient(field) ? null : rule) {
+      private static final long serialVersionUID = 1L;
 
-  @Override
-  public void resolve(DeserializationContext context) throws JsonMappingException {
-    super.resolve(context);
-    BeanDeserializerBase reader = (BeanDeserializerBase) _delegatee;
-    for (int i = 0; i < primitives.names.size(); i++) {
-      SettableBeanProperty property = reader.findProperty(primitives.names.get(i));
-      if (property != null && property.hasValueDeserializer()) {
-        Marking marking = new Marking(property.getValueDeserializer(), primitives, i);
-        reader.replaceProperty(property, property.withValueDeserializer(marking));
+      @Override
+      public void resolve(DeserializationContext context) throws JsonMappingException {
+        super.resolve(context);
+        rule.names.forEach(name -> rule.watch(reader, name));
       }
+    };
+  }
+
+  /** Makes the reader of one primitive note that the value has it. */
+  private void watch(BeanDeserializerBase reader, String name) {
+    int index = names.indexOf(name);
+    CborGuard.Rule marking =
+        (in, context, jackson) -> {
+          if (context.getAttribute(this) instanceof BitSet stored) {
+            stored.set(index);
+          }
+          return jackson.read(in);
+        };
+    SettableBeanProperty property = reader.findProperty(name);
+    if (property != null && property.hasValueDeserializer()) {
+      CborGuard guard = new CborGuard(property.getValueDeserializer(), field -> marking);
+      reader.replaceProperty(property, property.withValueDeserializer(guard));
     }
   }
 
   @Override
-  public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
-      throws IOException {
+  public @Nullable Object read(
+      JsonParser in, DeserializationContext context, CborGuard.Jackson jackson) throws IOException {
     if (in.currentToken().isScalarValue() || CborExactReader.converts(context)) {
-      return _delegatee.deserialize(in, context);
+      return jackson.read(in);
     }
-    Object outer = context.getAttribute(primitives);
+    Object outer = context.getAttribute(this);
     BitSet stored = new BitSet();
-    context.setAttribute(primitives, stored);
-    Object read = _delegatee.deserialize(in, context);
-    context.setAttribute(primitives, outer);
-    for (int i = 0; read != null && i < primitives.names.size(); i++) {
+    context.setAttribute(this, stored);
+    Object read = jackson.read(in);
+    context.setAttribute(this, outer);
+    for (int i = 0; read != null && i < names.size(); i++) {
       if (!stored.get(i)) {
-        noteMissing(read, primitives.names.get(i));
+        noteMissing(read, names.get(i));
       }
     }
     return read;
   }
 
   private void noteMissing(Object read, String name) {
-    AnnotatedMember getter =
-        primitives.getters.computeIfAbsent(read.getClass(), primitives::findGetters).get(name);
+    AnnotatedMember getter = getters.computeIfAbsent(read.getClass(), this::findGetters).get(name);
     if (getter != null && !CborFields.holdsValue(getter.getValue(read))) {
-      String problem =
+      String advice =
           "the field \"%s\" of %s is missing, and would be read as 0 or false: if it is new, make it an Optional or a wrapper such as Long, or fill it in with a migration"
               .formatted(name, read.getClass().getName());
-      new CborDoubt("", problem, "").note();
+      CborDoubts.note(advice, "");
     }
+  }
+
+  private Map<String, AnnotatedMember> findGetters(Class<?> type) {
+    Map<String, AnnotatedMember> found = new HashMap<>();
+    BeanDescription bean = writing.getSerializationConfig().introspect(writing.constructType(type));
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      AnnotatedMember getter = property.getAccessor();
+      if (getter != null) {
+        getter.fixAccess(false);
+        found.put(property.getName(), getter);
+      }
+    }
+    return found;
   }
 }

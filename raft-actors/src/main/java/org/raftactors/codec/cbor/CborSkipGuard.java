@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  * annotations are usual for the web, but the next write would erase the field. {@link
  * CborUnknownFields} decides about the fields that no annotation covers.
  */
-final class CborSkipGuard extends CborGuard {
-
-  private static final long serialVersionUID = 1L;
+final class CborSkipGuard implements CborGuard.Rule {
 
   /** Notes the fields of one value that are skipped. */
   private static final class Watched extends JsonParserDelegate {
@@ -65,21 +63,14 @@ final class CborSkipGuard extends CborGuard {
     }
   }
 
-  private final transient ObjectMapper writing;
-  private final boolean classSkips;
-  private final transient @Nullable BeanProperty field;
+  private final ObjectMapper writing;
+  private final @Nullable BeanProperty field;
 
   /** The names that each class may skip in this field. A builder can make several classes. */
-  private final transient Map<Class<?>, Set<String>> harmless = new ConcurrentHashMap<>();
+  private final Map<Class<?>, Set<String>> harmless = new ConcurrentHashMap<>();
 
-  private CborSkipGuard(
-      JsonDeserializer<?> reader,
-      ObjectMapper writing,
-      boolean classSkips,
-      @Nullable BeanProperty field) {
-    super(reader, "");
+  private CborSkipGuard(ObjectMapper writing, @Nullable BeanProperty field) {
     this.writing = writing;
-    this.classSkips = classSkips;
     this.field = field;
   }
 
@@ -89,31 +80,21 @@ final class CborSkipGuard extends CborGuard {
         !bean.getIgnoredPropertyNames().isEmpty()
             || bean.getClassAnnotations().has(JsonIgnoreProperties.class)
             || bean.getClassAnnotations().has(JsonIncludeProperties.class);
-    return new CborSkipGuard(reader, writing, skips, null);
+    return new CborGuard(
+        reader, field -> skips || skipsIn(field) ? new CborSkipGuard(writing, field) : null);
+  }
+
+  private static boolean skipsIn(@Nullable BeanProperty field) {
+    return field != null
+        && Stream.of(JsonIgnoreProperties.class, JsonIncludeProperties.class, JsonUnwrapped.class)
+            .anyMatch(annotation -> field.getAnnotation(annotation) != null);
   }
 
   @Override
-  CborGuard around(JsonDeserializer<?> reader, String at) {
-    return new CborSkipGuard(reader, writing, classSkips, field);
-  }
-
-  @Override
-  JsonDeserializer<?> forField(JsonDeserializer<?> reader, @Nullable BeanProperty property) {
-    boolean fieldSkips =
-        property != null
-            && (property.getAnnotation(JsonIgnoreProperties.class) != null
-                || property.getAnnotation(JsonUnwrapped.class) != null
-                || property.getAnnotation(JsonIncludeProperties.class) != null);
-    return classSkips || fieldSkips
-        ? new CborSkipGuard(reader, writing, classSkips, property)
-        : reader;
-  }
-
-  @Override
-  public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
-      throws IOException {
+  public @Nullable Object read(
+      JsonParser in, DeserializationContext context, CborGuard.Jackson jackson) throws IOException {
     Watched watched = new Watched(in);
-    Object read = _delegatee.deserialize(watched, context);
+    Object read = jackson.read(watched);
     if (read == null) {
       return null;
     } else if (watched.typeName != null) {
