@@ -62,8 +62,8 @@ import org.raftactors.internal.support.pekko.Versions;
  *
  * <p>{@link #of} and {@link #evolving(Class)} read and write Scala classes with
  * {@code @BeanProperty}, and Kotlin classes that were compiled with {@code javaParameters}. They do
- * not know default values, and log a warning for each class that declares one. They refuse a case
- * class without any bean property.
+ * not know default values, and log a warning for each primitive that a value lacks. They refuse a
+ * case class without any bean property.
  *
  * <p>{@code forScala} and {@code forKotlin} read the bytes that these codecs have written for a
  * simple class, but the meaning differs in the cases below. If none of them applies to the log and
@@ -462,7 +462,7 @@ public final class CborCodec<T> implements Codec<T> {
   }
 
   private T decodeOnThisStack(byte[] bytes, int offset, int length) {
-    boolean succeeded = false;
+
     try {
       int version = CborVersion.of(bytes, offset, length);
       int header = CborVersion.headerBytes(version);
@@ -471,7 +471,7 @@ public final class CborCodec<T> implements Codec<T> {
       if (value == null) {
         throw new IllegalArgumentException("CBOR holds null instead of " + type.getName());
       }
-      succeeded = true;
+
       return value;
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
@@ -482,8 +482,6 @@ public final class CborCodec<T> implements Codec<T> {
           "cannot read " + type.getName() + ": " + CborRemedies.advice(e, language),
           length + " bytes are not CBOR of " + type.getName() + ": " + remedy + e.getMessage(),
           e);
-    } finally {
-      CborMissingFields.decodingEnded(succeeded);
     }
   }
 

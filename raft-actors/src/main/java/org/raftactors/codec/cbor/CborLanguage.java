@@ -2,7 +2,6 @@ package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.module.scala.DefaultScalaModule;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -30,11 +29,6 @@ public enum CborLanguage {
           || hasAnnotation(type, "scala.reflect.ScalaLongSignature")
           || (outer != null && compiled(outer));
     }
-
-    @Override
-    boolean declaresDefaults(Class<?> type) {
-      return ScalaDefaults.of(type).any();
-    }
   },
 
   KOTLIN("CborCodec.forKotlin") {
@@ -55,21 +49,6 @@ public enum CborLanguage {
     boolean compiled(Class<?> type) {
       return hasAnnotation(type, "kotlin.Metadata");
     }
-
-    /** Defaults are in a synthetic constructor, which ends with a bit mask and a marker. */
-    @Override
-    boolean declaresDefaults(Class<?> type) {
-      for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-        Class<?>[] parameters = constructor.getParameterTypes();
-        int last = parameters.length - 1;
-        if (last >= 2
-            && parameters[last - 1] == int.class
-            && parameters[last].getName().equals("kotlin.jvm.internal.DefaultConstructorMarker")) {
-          return true;
-        }
-      }
-      return false;
-    }
   };
 
   private final String factory;
@@ -83,9 +62,6 @@ public enum CborLanguage {
 
   /** Tells whether the language's compiler has made the class. */
   abstract boolean compiled(Class<?> type);
-
-  /** Tells whether a constructor parameter of the class has a default value. */
-  abstract boolean declaresDefaults(Class<?> type);
 
   /** Names the method that makes a codec for the language. */
   String factory() {

@@ -14,9 +14,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +36,9 @@ public final class CborMissingFields extends StdValueInstantiator {
   private static final String STRICT = "raft-actors-strict";
   private static final String STRICT_FOR_PRIMITIVES = "raft-actors-strict-for-primitives";
 
-  private record Missing(CborMissingFields of, String field) {}
-
   /** The last value of a reading that lacked parameters other than options. */
   private record Incomplete(Object value, List<SettableBeanProperty> lacking) {}
 
-  /** What the value that this thread decodes lacks. Jackson refuses unknown fields only later. */
-  private static final ThreadLocal<@Nullable Set<Missing>> NOTICED = new ThreadLocal<>();
-
-  private final transient Set<String> reportedUnreadable = ConcurrentHashMap.newKeySet();
   private final transient Set<String> reported = ConcurrentHashMap.newKeySet();
 
   private final transient ScalaDefaults defaults;
@@ -80,16 +72,6 @@ public final class CborMissingFields extends StdValueInstantiator {
 
   private static ValueInstantiator checking(
       DeserializationConfig config, BeanDescription bean, ValueInstantiator found) {
-    Class<?> type = bean.getBeanClass();
-    CborLanguage.of(type)
-        .filter(language -> language.declaresDefaults(type))
-        .ifPresent(
-            language ->
-                LOG.warn(
-                    "{} declares default values, which this codec does not know. A field that was"
-                        + " null or is missing can be read as another value. Use {}",
-                    type.getName(),
-                    language.factory()));
     return found.getClass() == StdValueInstantiator.class && found.canCreateFromObjectWith()
         ? new CborMissingFields((StdValueInstantiator) found, ScalaDefaults.NONE)
         : found;
@@ -169,47 +151,26 @@ public final class CborMissingFields extends StdValueInstantiator {
     boolean isPrimitive = parameter.getType().isPrimitive();
     if (context.getAttribute(STRICT) != null
         || (isPrimitive && context.getAttribute(STRICT_FOR_PRIMITIVES) != null)) {
-      String forNull = isPrimitive ? "" : "use Codec.of, which allows null, or ";
-      String remedy =
-          CborLanguage.of(getValueClass())
-              .map(language -> "give it a default value and use " + language.factory())
-              .orElse(forNull + "make it an Optional");
-      String advice =
-          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration. If it was renamed, give it its old name with @JsonProperty"
-              .formatted(parameter.getName(), getValueClass().getName(), remedy);
+      String advice = adviceFor(parameter);
       throw MismatchedInputException.from(context.getParser(), parameter.getType(), advice)
           .withCause(new CodecException(advice));
-    } else if (isPrimitive && !reported.contains(parameter.getName())) {
-      Set<Missing> noticed = Objects.requireNonNullElseGet(NOTICED.get(), LinkedHashSet::new);
-      noticed.add(new Missing(this, parameter.getName()));
-      NOTICED.set(noticed);
+    } else if (isPrimitive && reported.add(parameter.getName())) {
+      LOG.warn(
+          "A value lacks a primitive. If that was renamed, the value cannot be read. If it was"
+              + " added, it is 0 or false, whatever default the class declares, so old commands"
+              + " have another meaning. CborCodec.strict() would refuse the value, because {}",
+          adviceFor(parameter));
     }
   }
 
-  /** Warns of the fields that were missing in the value whose decoding has ended on this thread. */
-  public static void decodingEnded(boolean succeeded) {
-    Set<Missing> noticed = NOTICED.get();
-    if (noticed != null) {
-      NOTICED.remove();
-      noticed.forEach(each -> each.of().warn(each.field(), succeeded));
-    }
-  }
-
-  private void warn(String field, boolean wasRead) {
-    if (!wasRead && reportedUnreadable.add(field)) {
-      LOG.warn(
-          "A value of {} lacks the field \"{}\", and cannot be read. If the field was renamed, go"
-              + " back to the old name, or convert the old values with a migration",
-          getValueClass().getName(),
-          field);
-    } else if (wasRead && reported.add(field)) {
-      LOG.warn(
-          "A value of {} lacks the field \"{}\", which is read as 0 or false, whatever default the"
-              + " class declares. If the field was added, old commands now have another meaning:"
-              + " make it an Optional, or fill it in with a migration. CborCodec.strict() refuses"
-              + " such values",
-          getValueClass().getName(),
-          field);
-    }
+  private String adviceFor(SettableBeanProperty parameter) {
+    String forNull =
+        parameter.getType().isPrimitive() ? "" : "use Codec.of, which allows null, or ";
+    String remedy =
+        CborLanguage.of(getValueClass())
+            .map(language -> "give it a default value and use " + language.factory())
+            .orElse(forNull + "make it an Optional");
+    return "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration. If it was renamed, give it its old name with @JsonProperty"
+        .formatted(parameter.getName(), getValueClass().getName(), remedy);
   }
 }

@@ -38,13 +38,9 @@ final class ScalaDefaults {
     return new ScalaDefaults(methods);
   }
 
-  boolean any() {
-    return !methods.isEmpty();
-  }
-
   /** Tells whether the parameter with this index, counted from 0, has a default value. */
   boolean has(int index) {
-    return any() && methods.containsKey(nameOf(index));
+    return !methods.isEmpty() && methods.containsKey(nameOf(index));
   }
 
   /** Evaluates the default value anew, since it may be mutable. */
