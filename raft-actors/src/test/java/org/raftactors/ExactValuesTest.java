@@ -240,6 +240,25 @@ class ExactValuesTest {
         .hasMessageContaining("stored field");
   }
 
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static final class Totals {
+    public long paid;
+  }
+
+  static final class Merging {
+    @JsonMerge public Totals totals = new Totals();
+  }
+
+  @Test
+  void unknownField_isRefused_whenItsValueIsMerged() {
+    byte[] older = Codec.of(Map.class).encode(Map.of("totals", Map.of()));
+    byte[] newer = Codec.of(Map.class).encode(Map.of("totals", Map.of("paid", 5, "refunded", 3)));
+
+    assertThat(read(Codec.of(Merging.class), older).totals.paid).isZero();
+    assertThatThrownBy(() -> read(Codec.of(Merging.class), newer))
+        .hasMessageContainingAll("$Totals", "stored field");
+  }
+
   /** Returns the codecs' warnings about one class. */
   private static List<String> logOf(Class<?> type, Runnable work) {
     Logger logger = (Logger) LoggerFactory.getLogger(CborCodec.class);

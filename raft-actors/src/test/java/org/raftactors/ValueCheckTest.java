@@ -332,10 +332,15 @@ class ValueCheckTest {
   }
 
   @Test
-  void comparator_maySpellOutTheNaturalOrder_ofIdsAndTimes() {
+  void comparator_isRefused_whenItOnlySeemsToSortNaturally() {
+    record Ids(SortedSet<Long> all) {}
     record Agenda(SortedSet<UUID> guests, SortedSet<LocalDateTime> times) {}
-    assertAccepted(
-        new Agenda(new TreeSet<>(UUID::compareTo), new TreeSet<>(LocalDateTime::compareTo)));
+    assertRefused(
+        new Ids(new TreeSet<>(Comparator.comparing(Long::intValue))), "\"all\"", "comparator");
+    assertRefused(new Ids(new TreeSet<>(Long::compare)), "\"all\"", "comparator");
+    assertRefused(new Agenda(new TreeSet<>(UUID::compareTo), new TreeSet<>()), "\"guests\"");
+    assertRefused(
+        new Agenda(new TreeSet<>(), new TreeSet<>(LocalDateTime::compareTo)), "\"times\"");
   }
 
   @Test
@@ -368,7 +373,7 @@ class ValueCheckTest {
     record Sorted(SortedSet<Long> numbers) {}
     record Names(Set<String> names) {}
     record Prices(Map<Long, Long> prices) {}
-    var rising = new TreeSet<>(Long::compare);
+    var rising = new TreeSet<Long>(Comparator.naturalOrder());
     assertAccepted(new Sorted(rising));
     rising.addAll(List.of(17L, 2L));
     assertAccepted(new Sorted(rising));

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +61,8 @@ public final class CborComparison {
       "holds a %s, which would come back as a %s. Declare its exact class, or a sealed type whose"
           + " classes have different stored names";
   private static final String OTHER_ORDER =
-      "would not keep its order. Use a List, declare a SortedSet or SortedMap with the natural"
-          + " order, or sort it in the constructor of its class";
+      "would not keep its order. Use a List, declare a SortedSet or SortedMap that has no"
+          + " comparator, or sort it in the constructor of its class";
   private static final String OTHER_KEYS =
       "would come back with other keys, because a map stores a key as its toString(). Use strings,"
           + " numbers or enums, or annotate the only component of the key with @JsonValue";
@@ -75,8 +74,8 @@ public final class CborComparison {
   private static final String LOST_OPTION =
       "is empty, and would come back as null. Give it the initial value Optional.empty()";
   private static final String OTHER_ZONE =
-      "would come back in another time zone. Use an Instant, or Codec.of and a ZonedDateTime"
-          + " without @JsonFormat";
+      "would come back as another time, or in another time zone. Use an Instant, or Codec.of and a"
+          + " ZonedDateTime without @JsonFormat";
   private static final String OTHER_STATE =
       "holds a %s, whose state is not stored. Store its data in a record, or make the field"
           + " transient if it may be lost";
@@ -96,11 +95,7 @@ public final class CborComparison {
   /** A change of a field, or of the whole value if the field is null. */
   private record Change(@Nullable Field field, String what) {
     String text() {
-      return field == null
-          ? "it " + what
-          : "the field \"%s\" of %s %s"
-              .formatted(
-                  field.member().getName(), field.member().getDeclaringClass().getName(), what);
+      return (field == null ? "it" : field.title()) + " " + what;
     }
   }
 
@@ -147,9 +142,13 @@ public final class CborComparison {
       return new Change(at, LOST_OPTION);
     } else if (written == null || read == null) {
       return unless(written == null && (read == null || EMPTY.contains(read)), at);
-    } else if (one != written && losesZone(one, copy)) {
+    } else if (written instanceof ZonedDateTime
+        && read instanceof ZonedDateTime
+        && !written.equals(read)) {
       return new Change(at, OTHER_ZONE);
-    } else if (one != written && copy == read && !(one instanceof CharSequence)) {
+    } else if (!written.getClass().isInstance(one)
+        && read.getClass().isInstance(copy)
+        && !(one instanceof CharSequence)) {
       return otherClass(Objects.requireNonNull(one), read, at); // A wrapper was lost.
     } else if (written instanceof Record && written.getClass() == read.getClass()) {
       return compareFields(written, read, at);
@@ -173,26 +172,10 @@ public final class CborComparison {
       return fields.isOpaque() && written.equals(read) ? null : otherClass(written, read, at);
     } else if (written.getClass().isArray() || (fields.isOpaque() && fields.hasEquals())) {
       return unless(Objects.deepEquals(written, read), at);
-    } else if (fields.isOpaque()
-        && (written instanceof Number || written instanceof AtomicBoolean)) {
-      return unless(written.toString().equals(read.toString()), at);
     } else if (fields.isOpaque()) {
       return compareHiddenState(written, read, at);
     }
     return compareFields(written, read, at);
-  }
-
-  private static boolean losesZone(@Nullable Object one, @Nullable Object copy) {
-    if (one instanceof Optional<?> held && copy instanceof Optional<?> other) {
-      return losesZone(held.orElse(null), other.orElse(null));
-    } else if (one instanceof Calendar date && copy instanceof Calendar other) {
-      return !date.getTimeZone().hasSameRules(other.getTimeZone());
-    } else if (one instanceof ZonedDateTime date && copy instanceof ZonedDateTime other) {
-      return !date.getZone().normalized().equals(other.getZone().normalized());
-    }
-    return one instanceof OffsetDateTime date
-        && copy instanceof OffsetDateTime other
-        && !date.getOffset().equals(other.getOffset());
   }
 
   /** An object of the JDK without equals, such as a Random, shows its state at most as its text. */
@@ -240,18 +223,18 @@ public final class CborComparison {
     return isSame ? null : new Change(at, OTHER_VALUE);
   }
 
-  /** Removes what may change: a wrapper, and the zone of a date. URL.equals would ask the DNS. */
+  /** Removes a wrapper, and gives equal zones one name. URL.equals would ask the DNS. */
   private static @Nullable Object content(@Nullable Object value) {
     if (value instanceof Optional<?> optional) {
       return content(optional.orElse(null));
     } else if (value instanceof AtomicReference<?> reference) {
       return content(reference.get());
     } else if (value instanceof OffsetDateTime date) {
-      return date.toInstant();
+      return date.toZonedDateTime();
     } else if (value instanceof ZonedDateTime date) {
-      return date.toInstant();
+      return date.withZoneSameInstant(date.getZone().normalized());
     } else if (value instanceof Calendar date) {
-      return date.toInstant();
+      return date.toInstant().atZone(date.getTimeZone().toZoneId().normalized());
     } else if (value instanceof URL || value instanceof StringBuilder) {
       return value.toString();
     } else if (value instanceof Pattern pattern) {
@@ -324,8 +307,7 @@ public final class CborComparison {
         order != null
             && !order.equals(Comparator.naturalOrder())
             && (orderRead == null || orderRead.equals(Comparator.naturalOrder()))
-            && !(read instanceof List)
-            && !CborComparators.sortsNaturally(order);
+            && !(read instanceof List);
     boolean onlyStopsSorting =
         rigor == Rigor.PASSING && !(written instanceof PriorityQueue) && orderRead == null;
     // This holds even without elements, since later elements would be sorted in the wrong order.

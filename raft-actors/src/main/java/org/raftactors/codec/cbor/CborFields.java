@@ -45,6 +45,11 @@ record CborFields(
   /** A field is visible if Jackson has a way to write it. */
   record Field(AnnotatedField member, @Nullable AnnotatedMethod getter, boolean isVisible) {
 
+    String title() {
+      return "the field \"%s\" of %s"
+          .formatted(member.getName(), member.getDeclaringClass().getName());
+    }
+
     /** Tells whether the declared type promises no more than some collection, at any depth. */
     boolean takesAnyCollection() {
       String type = member.getType().toCanonical();
@@ -70,7 +75,7 @@ record CborFields(
   private static final Pattern PLATFORM =
       Pattern.compile("(javax?|jdk|sun|scala|kotlin)\\.(?!Pair$|Triple$).*");
 
-  private static final SerializationConfig CONFIG = new ObjectMapper().getSerializationConfig();
+  static final SerializationConfig CONFIG = new ObjectMapper().getSerializationConfig();
   private static final AnnotationIntrospector ANNOTATIONS = CONFIG.getAnnotationIntrospector();
 
   private static final List<Object> NOTHING =

@@ -30,6 +30,11 @@ class CborGuard extends DelegatingDeserializer {
   interface Rule {
     @Nullable Object read(JsonParser in, DeserializationContext context, Jackson jackson)
         throws IOException;
+
+    /** Tells whether the rule also holds where Jackson fills an existing value. */
+    default boolean coversMerges() {
+      return true;
+    }
   }
 
   /** Gives the rule of a field, or of a whole value. The rule is null where none is needed. */
@@ -89,18 +94,17 @@ class CborGuard extends DelegatingDeserializer {
   @Override
   public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
       throws IOException {
-    return read(in, context, from -> _delegatee.deserialize(from, context));
+    return rule == null
+        ? _delegatee.deserialize(in, context)
+        : rule.read(in, context, from -> _delegatee.deserialize(from, context));
   }
 
   /** Jackson fills an existing value if a field is merged, or has a getter but no setter. */
   @Override
   public @Nullable Object deserialize(JsonParser in, DeserializationContext context, Object into)
       throws IOException {
-    return read(in, context, from -> super.deserialize(from, context, into));
-  }
-
-  private @Nullable Object read(JsonParser in, DeserializationContext context, Jackson jackson)
-      throws IOException {
-    return rule == null ? jackson.read(in) : rule.read(in, context, jackson);
+    return rule == null || !rule.coversMerges()
+        ? super.deserialize(in, context, into)
+        : rule.read(in, context, from -> super.deserialize(from, context, into));
   }
 }

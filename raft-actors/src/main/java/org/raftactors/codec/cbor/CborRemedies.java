@@ -6,12 +6,10 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
@@ -47,29 +45,19 @@ public final class CborRemedies {
 
   /** Names the fields with a type of key that Jackson has refused, since it gives no path there. */
   public static String placesOfKey(Class<?> root, @Nullable Throwable failure) {
-    return failure instanceof InvalidDefinitionException invalid && invalid.getType() != null
-        ? placesOfKey(
-            TypeFactory.defaultInstance().constructType(root),
-            "",
-            invalid.getType(),
-            new HashSet<>())
-        : "";
+    if (!(failure instanceof InvalidDefinitionException invalid) || invalid.getType() == null) {
+      return "";
+    }
+    return CborTypes.within(CborFields.CONFIG, root).stream()
+        .flatMap(type -> CborFields.BY_CLASS.get(type.getRawClass()).all().stream())
+        .filter(field -> hasKey(field.member().getType(), invalid.getType()))
+        .map(field -> " in " + field.title())
+        .collect(Collectors.joining());
   }
 
-  private static String placesOfKey(JavaType type, String at, JavaType key, Set<Class<?>> seen) {
-    StringBuilder places = new StringBuilder(key.equals(type.getKeyType()) ? at : "");
-    for (JavaType argument : type.getBindings().getTypeParameters()) {
-      places.append(placesOfKey(argument, at, key, seen));
-    }
-    if (seen.add(type.getRawClass())) {
-      for (CborFields.Field field : CborFields.BY_CLASS.get(type.getRawClass()).all()) {
-        String place =
-            " in the field \"%s\" of %s"
-                .formatted(field.member().getName(), type.getRawClass().getName());
-        places.append(placesOfKey(field.member().getType(), place, key, seen));
-      }
-    }
-    return places.toString();
+  private static boolean hasKey(JavaType type, JavaType key) {
+    return key.equals(type.getKeyType())
+        || type.getBindings().getTypeParameters().stream().anyMatch(it -> hasKey(it, key));
   }
 
   private static String general(IOException failure) {

@@ -100,6 +100,12 @@ final class CborSetterGuard implements CborGuard.Rule {
     return read;
   }
 
+  /** The class that holds a merged value gives it its initial values. */
+  @Override
+  public boolean coversMerges() {
+    return false;
+  }
+
   private void noteMissing(Object read, String name) {
     AnnotatedMember getter = getters.computeIfAbsent(read.getClass(), this::findGetters).get(name);
     if (getter != null && !CborFields.holdsValue(getter.getValue(read))) {
