@@ -260,6 +260,7 @@ final class CborItems {
         && in.getEmbeddedObject() instanceof byte[] bytes) {
       return new String(bytes, StandardCharsets.ISO_8859_1);
     }
-    return in.currentToken().isNumeric() ? in.getNumberValue().toString() : in.getText();
+    // An object that a migration has embedded has no text.
+    return String.valueOf(in.currentToken().isNumeric() ? in.getNumberValue() : in.getText());
   }
 }
