@@ -52,6 +52,10 @@
       <artifactId>jackson-module-kotlin</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-scala_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-testkit</artifactId>
       <scope>test</scope>

@@ -10,14 +10,14 @@ import org.raftactors.internal.support.pekko.LazyMapperSerializer;
 /**
  * Pekko's serializers with Jackson, except that the first message makes the mapper. Pekko makes
  * those of all serializers that are configured during each start of an actor system, used or not,
- * with all modules for Scala.
+ * and logs an error for each if the application lacks Jackson's module for Scala.
  *
  * <p>These serializers read and write the same bytes as Pekko's. {@code reference.conf} names them,
- * and {@code raft-guest.conf} and {@code raft-remote.conf} switch them off. That works if the
- * application's file is loaded as {@code application.conf} or by {@code ConfigFactory.load(own)}.
- * With {@code own.withFallback(ConfigFactory.load())}, the defaults are resolved before the
- * include, and the order of the class path decides. Pekko's own serializers need all Jackson
- * modules in the same minor version.
+ * and {@code raft-actors.lazy-jackson = off} switches them off. That works if the application's
+ * file is loaded as {@code application.conf} or by {@code ConfigFactory.load(own)}. With {@code
+ * own.withFallback(ConfigFactory.load())}, the defaults are resolved before that setting, and the
+ * order of the class path decides. Pekko's own serializers need all Jackson modules in the same
+ * minor version.
  */
 public abstract class LazyJackson extends LazyMapperSerializer {
 

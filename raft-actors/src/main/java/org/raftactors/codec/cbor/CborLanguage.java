@@ -1,11 +1,11 @@
 package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.databind.Module;
-import com.fasterxml.jackson.module.scala.DefaultScalaModule;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.raftactors.internal.support.pekko.ScalaModule;
 
 /**
  * The languages whose classes need a Jackson module. The application chooses the module by the
@@ -13,10 +13,13 @@ import java.util.Optional;
  * nodes with different class paths would then read one command differently.
  */
 public enum CborLanguage {
-  SCALA("CborCodec.forScala") {
+  SCALA("CborCodec.forScala", "jackson-module-scala_2.13 or jackson-module-scala_3") {
     @Override
-    Module module() {
-      return ScalaModule.create();
+    Module load() throws ReflectiveOperationException {
+      return Class.forName(ScalaModule.CLASS)
+          .asSubclass(Module.class)
+          .getConstructor()
+          .newInstance();
     }
 
     @Override
@@ -31,18 +34,10 @@ public enum CborLanguage {
     }
   },
 
-  KOTLIN("CborCodec.forKotlin") {
+  KOTLIN("CborCodec.forKotlin", "jackson-module-kotlin") {
     @Override
-    Module module() {
-      try {
-        return kotlinModule();
-      } catch (ReflectiveOperationException | LinkageError e) {
-        throw new IllegalStateException(
-            "CborCodec.forKotlin needs com.fasterxml.jackson.module:jackson-module-kotlin on the"
-                + " class path of Raft Actors, in the same version as jackson-databind: "
-                + e,
-            e);
-      }
+    Module load() throws ReflectiveOperationException {
+      return kotlinModule();
     }
 
     @Override
@@ -52,13 +47,27 @@ public enum CborLanguage {
   };
 
   private final String factory;
+  private final String artifact;
 
-  CborLanguage(String factory) {
+  CborLanguage(String factory, String artifact) {
     this.factory = factory;
+    this.artifact = artifact;
   }
 
   /** Makes the language's Jackson module. */
-  abstract Module module();
+  Module module() {
+    try {
+      return load();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      String text =
+          "%s needs com.fasterxml.jackson.module:%s on the class path of Raft Actors, in the same"
+              + " version as jackson-databind: %s";
+      throw new IllegalStateException(text.formatted(factory, artifact, e), e);
+    }
+  }
+
+  /** Uses reflection, because only the applications in that language have the module. */
+  abstract Module load() throws ReflectiveOperationException;
 
   /** Tells whether the language's compiler has made the class. */
   abstract boolean compiled(Class<?> type);
@@ -78,7 +87,6 @@ public enum CborLanguage {
         .anyMatch(annotation -> annotation.annotationType().getName().equals(name));
   }
 
-  /** Uses reflection, so that the library does not depend on Kotlin. */
   private static Module kotlinModule() throws ReflectiveOperationException {
     Class<?> features = Class.forName("com.fasterxml.jackson.module.kotlin.KotlinFeature");
     Class<?> builders = Class.forName("com.fasterxml.jackson.module.kotlin.KotlinModule$Builder");
@@ -92,12 +100,5 @@ public enum CborLanguage {
       configure.invoke(builder, features.getField(name).get(null), true);
     }
     return (Module) builders.getMethod("build").invoke(builder);
-  }
-
-  /** A class of its own, so that other codecs work without the module on the class path. */
-  private static final class ScalaModule {
-    static Module create() {
-      return new DefaultScalaModule();
-    }
   }
 }

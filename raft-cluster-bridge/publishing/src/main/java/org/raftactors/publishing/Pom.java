@@ -78,6 +78,7 @@ final class Pom {
     List<Element> named = new ArrayList<>(List.of(copy.project));
     named.addAll(find(copy.project, "dependencies/dependency"));
     named.addAll(find(copy.project, "dependencyManagement/dependencies/dependency"));
+    named.addAll(find(copy.project, "dependencies/dependency/exclusions/exclusion"));
     for (Element each : named) {
       Element artifact = only(each, "artifactId");
       String name = artifact.getTextContent();

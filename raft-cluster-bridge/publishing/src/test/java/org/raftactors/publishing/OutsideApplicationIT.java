@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,7 +33,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * <p>The test builds the first service and the actors from the text of {@code first-service.md} and
  * {@code actors.md}, and a service with Spring Boot from {@code spring.md}. It also runs {@code
  * raft-cluster-bridge/publishing/src/outside} with the lowest and the highest versions that the
- * root {@code pom.xml} names, and on JDK 25.
+ * root {@code pom.xml} names, and on JDK 25. It compares {@code src/ordinary} before and after the
+ * starter is added.
  */
 @Tag("release")
 @Tag("publishing")
@@ -146,6 +148,33 @@ class OutsideApplicationIT {
       cluster.kill(2);
       cluster.awaitReadiness(3, 503);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-boot.version", "spring-boot.highest.version"})
+  void ordinaryApplication_staysTheSame_whenTheStarterIsAdded(String boot) throws Exception {
+    copyProject(Path.of("src/ordinary"));
+    Path pom = application.resolve("pom.xml");
+    Files.writeString(pom, Files.readString(pom).replace("BOOT", property(boot)));
+    Set<String> before = observe(compile());
+    assertThat(before)
+        .contains("profile: 200 {\"blocked\":[\"mallory\"]}", "card: 200 {\"masked\":\"****4444\"}")
+        .anyMatch(line -> line.startsWith("card as CBOR: 406"))
+        .anyMatch(line -> line.startsWith("wrong password: 401"));
+
+    for (String file : List.of("spring/Stock", "spring/StockService", "ordinary/OwnCbor")) {
+      Path source = Path.of("src", file + ".java");
+      Files.copy(source, application.resolve("src/main/java/com/example/" + source.getFileName()));
+    }
+    String classPath = compile("-Pstarter");
+
+    // The codecs need these modules of Jackson 2, which Spring Boot 3 has anyway.
+    Set<String> expected = new TreeSet<>(before);
+    Stream.of("datatype-jdk8", "datatype-jsr310", "module-parameter-names")
+        .forEach(module -> expected.add("module: jackson-" + module));
+    assertThat(observe(classPath)).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(observe(classPath, "--spring.profiles.active=cbor"))
+        .anyMatch(line -> line.startsWith("card as CBOR: 200"));
   }
 
   /** The gate runs the starter's tests with the other version. */
@@ -268,15 +297,46 @@ class OutsideApplicationIT {
   /** Compiles a copy of {@code src/outside}, and returns the class path of its libraries. */
   private String build(String profiles, String version) throws Exception {
     copyProject(Path.of("src/outside"));
-    maven(
-        "compile",
-        "dependency:build-classpath",
-        "-Dmdep.outputFile=class-path.txt",
-        "-Draft.version=" + property("raft.version"),
-        "-Dlogback.version=" + property("logback.version"),
-        profiles,
-        version);
+    return compile("-Dlogback.version=" + property("logback.version"), profiles, version);
+  }
+
+  private String compile(String... options) throws Exception {
+    Stream<String> goals =
+        Stream.of(
+            "compile",
+            "dependency:build-classpath",
+            "-Dmdep.outputFile=class-path.txt",
+            "-Draft.version=" + property("raft.version"));
+    maven(Stream.concat(goals, Stream.of(options)).toArray(String[]::new));
     return Files.readString(application.resolve("class-path.txt"));
+  }
+
+  /** Runs {@code src/ordinary} in empty folders, and returns what it has observed of itself. */
+  private Set<String> observe(String classPath, String... arguments) throws Exception {
+    Path run = Files.createTempDirectory(application, "run");
+    int port = FreePorts.findBlock(2);
+    List<String> command = new ArrayList<>(List.of(Programs.JDK.resolve("bin/java").toString()));
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"));
+    command.add("-Djava.io.tmpdir=" + Files.createDirectory(run.resolve("tmp")));
+    command.addAll(
+        List.of(
+            "-cp",
+            application.resolve("target/classes") + File.pathSeparator + classPath,
+            "com.example.Ordinary",
+            "--raft-actors.node.node-id=n1",
+            "--raft-actors.node.initial-nodes[0]=n1@127.0.0.1:" + port,
+            "--pekko.remote.artery.canonical.hostname=127.0.0.1",
+            "--pekko.remote.artery.canonical.port=" + port,
+            "--raft-actors.persistence.rocksdb.store.directory=" + run.resolve("data")));
+    command.addAll(List.of(arguments));
+    String output =
+        Programs.run(Files.createDirectory(run.resolve("work")), Map.of(), command).succeeded();
+    assertThat(output).doesNotContain(" ERROR ");
+    return output
+        .lines()
+        .filter(line -> line.startsWith("> "))
+        .map(line -> line.substring(2))
+        .collect(Collectors.toSet());
   }
 
   private String maven(String... arguments) throws Exception {

@@ -61,12 +61,13 @@ public final class Versions {
   /**
    * Checks for a serializer, which is the first code of Raft Actors that an actor system runs.
    * Pekko makes all serializers even if the application starts no part of Raft Actors, so this
-   * refuses only what would break the actor system anyway.
+   * refuses only what would break the actor system anyway, or lose the application's data.
    *
    * @return the given system
    */
   public static ExtendedActorSystem requireForSerializer(ExtendedActorSystem system) {
     refuse(FoundPekko.HERE.refusal());
+    refuse(ScalaModule.refusal(system.settings().config(), system.dynamicAccess()));
     return system;
   }
 

@@ -59,7 +59,7 @@ class HostClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft-guest.conf", "raft-guest-tls.conf", "raft-remote.conf"})
-  void include_leavesTheJacksonSerializers_inAnyOrderOfTheClassPath(String file)
+  void include_leavesTheChoiceOfJacksonSerializers_inAnyOrderOfTheClassPath(String file)
       throws IOException {
     String json = "pekko.actor.serializers.jackson-json";
     List<Config> references =
@@ -70,7 +70,8 @@ class HostClusterTest {
     Config backward = references.stream().reduce((a, b) -> b.withFallback(a)).orElseThrow();
 
     for (Config defaults : List.of(forward, backward)) {
-      Config host = ConfigFactory.parseString(include(file)).withFallback(defaults).resolve();
+      String off = "raft-actors.lazy-jackson = off\n" + include(file);
+      Config host = ConfigFactory.parseString(off).withFallback(defaults).resolve();
       for (String name : List.of("jackson-json", "jackson-cbor", "jackson-cbor-264")) {
         assertThat(host.getString("pekko.actor.serializers." + name))
             .startsWith("org.apache.pekko.");
