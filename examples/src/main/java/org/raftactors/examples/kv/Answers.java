@@ -7,13 +7,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCode;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -24,6 +17,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.UpgradeRequiredException;
+import org.raftactors.cluster.WebReply;
 
 /**
  * Outcomes as HTTP responses. 503 says that the request never happened and never will, 504 that
@@ -34,13 +28,12 @@ final class Answers {
   private static final Duration UPGRADE_RETRY = Duration.ofSeconds(5);
 
   /** The answer to a request for which the HTTP server has no memory at present. */
-  static final HttpResponse NO_MEMORY =
+  private static final WebReply NO_MEMORY =
       unavailable(
           explained(
               rejection(word(RejectReason.OVERLOADED)),
               "http-memory-full",
-              "Other clients are using the memory that this node has for large requests and"
-                  + " answers.",
+              "Other clients are using the memory that this node has for large requests.",
               true),
           Duration.ofSeconds(1));
 
@@ -50,52 +43,51 @@ final class Answers {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  static HttpResponse json(StatusCode status, JsonNode body) {
-    return HttpResponse.create()
-        .withStatus(status)
-        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body + "\n"));
+  static WebReply json(int status, JsonNode body) {
+    return WebReply.of(status, body);
   }
 
-  static HttpResponse error(StatusCode status, String error, String message) {
+  static WebReply error(int status, String error, String message) {
     return json(status, object().put("error", error).put("message", message));
   }
 
-  static HttpResponse bad(String message) {
-    return error(StatusCodes.BAD_REQUEST, "bad-request", message);
+  static WebReply bad(String message) {
+    return error(400, "bad-request", message);
   }
 
-  static HttpResponse bad(IllegalArgumentException problem) {
+  static WebReply bad(IllegalArgumentException problem) {
     return bad(String.valueOf(problem.getMessage()));
   }
 
-  /** Puts Pekko's plain text about a request that no route takes into the form of all errors. */
-  static HttpResponse ofRejection(HttpResponse response) {
-    if (!(response.entity() instanceof HttpEntity.Strict text)) {
-      return response;
+  /** Gives the server's own replies, which are plain text, the form of the service's errors. */
+  static WebReply ofServer(String method, WebReply reply) {
+    if (!(reply.body() instanceof String text)) {
+      return reply;
     }
-    StatusCode status = response.status();
-    String error =
-        switch (status.intValue()) {
-          case 400 -> "bad-request";
-          case 404 -> "no-such-path";
-          case 405 -> "method-not-allowed";
-          default -> "refused";
-        };
-    return response.withEntity(error(status, error, text.getData().utf8String()).entity());
+    boolean isRead = method.equals("GET") || method.equals("HEAD");
+    return switch (reply.status()) {
+      case 413, 414 -> tooLarge(text);
+      case 500 -> error(500, "failed", text);
+      case 503 -> NO_MEMORY;
+      case 504 ->
+          isRead
+              ? rejected(RejectCause.NODE_STOPPED, RejectCause.NODE_STOPPED.description())
+              : unknown("timed-out");
+      default -> error(reply.status(), "bad-request", text);
+    };
   }
 
-  static HttpResponse tooLarge(String message) {
-    return error(StatusCodes.CONTENT_TOO_LARGE, "too-large", message);
+  static WebReply tooLarge(String message) {
+    return error(413, "too-large", message);
   }
 
   /** Says that a write may have happened or not. */
-  static HttpResponse unknown(String reason) {
-    return json(
-        StatusCodes.GATEWAY_TIMEOUT, object().put("error", "unknown").put("reason", reason));
+  static WebReply unknown(String reason) {
+    return json(504, object().put("error", "unknown").put("reason", reason));
   }
 
   /** Passes a rejection on, with its precise cause and whether a retry can help. */
-  static HttpResponse rejected(Rejection rejection) {
+  static WebReply rejected(Rejection rejection) {
     boolean isTooLarge = rejection.reason() == RejectReason.TOO_LARGE;
     ObjectNode body =
         explained(
@@ -103,13 +95,11 @@ final class Answers {
             rejection.cause().code(),
             rejection.detail(),
             rejection.retryCanHelp());
-    return isTooLarge
-        ? json(StatusCodes.CONTENT_TOO_LARGE, body)
-        : unavailable(body, rejection.retryAfter());
+    return isTooLarge ? json(413, body) : unavailable(body, rejection.retryAfter());
   }
 
   /** Returns a rejection by the service itself. */
-  static HttpResponse rejected(RejectCause cause, String detail) {
+  static WebReply rejected(RejectCause cause, String detail) {
     return rejected(ProposalResult.Rejected.of(cause, detail, Optional.empty(), Duration.ZERO));
   }
 
@@ -123,19 +113,19 @@ final class Answers {
   }
 
   /** The header has whole seconds. It is never 0, which would make clients spin. */
-  private static HttpResponse unavailable(ObjectNode body, Duration retryAfter) {
+  private static WebReply unavailable(ObjectNode body, Duration retryAfter) {
     long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
-    return json(StatusCodes.SERVICE_UNAVAILABLE, body.put("retryAfterMs", retryAfter.toMillis()))
-        .addHeader(RawHeader.create("Retry-After", Long.toString(seconds)));
+    return json(503, body.put("retryAfterMs", retryAfter.toMillis()))
+        .withHeader("Retry-After", Long.toString(seconds));
   }
 
   /** Returns the answer to a proposal that has failed, if it is certain that it was not applied. */
-  static Optional<HttpResponse> ofRefusal(Throwable failure) {
+  static Optional<WebReply> ofRefusal(Throwable failure) {
     Throwable cause = cause(failure);
     if (cause instanceof RequestIdReusedException) {
       return Optional.of(
           error(
-              StatusCodes.UNPROCESSABLE_CONTENT,
+              422,
               "idempotency-key-reused",
               "this Idempotency-Key was used for another request to this key"));
     }
@@ -158,7 +148,7 @@ final class Answers {
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
-  static HttpResponse ofProposal(ProposalResult<KvResult> outcome) {
+  static WebReply ofProposal(ProposalResult<KvResult> outcome) {
     if (outcome instanceof ProposalResult.Committed<KvResult> committed) {
       return ofCommitted(committed.result(), committed.token());
     }
@@ -170,9 +160,9 @@ final class Answers {
   }
 
   /** Not 504, which clients retry, and not 200, since the result may have been a refusal. */
-  private static HttpResponse resultLost() {
+  private static WebReply resultLost() {
     return json(
-        StatusCodes.GONE,
+        410,
         object()
             .put("error", "applied")
             .put("reason", word(UnknownReason.RESULT_LOST))
@@ -182,7 +172,7 @@ final class Answers {
                     + " key to see its state"));
   }
 
-  static HttpResponse ofCommitted(KvResult result, Token token) {
+  static WebReply ofCommitted(KvResult result, Token token) {
     ObjectNode body = object();
     if (result instanceof KvResult.Added added) {
       body.put("value", added.value()).put("version", added.version());
@@ -212,11 +202,11 @@ final class Answers {
     if (result instanceof KvResult.Deleted deleted) {
       body.put("deleted", deleted.existed());
     }
-    return withToken(json(body.has("error") ? StatusCodes.CONFLICT : StatusCodes.OK, body), token);
+    return withToken(json(body.has("error") ? 409 : 200, body), token);
   }
 
   /** The library refuses a foreign token as too large. No value of the service is. */
-  static HttpResponse ofRead(ReadResult<KvResult> outcome, ReadLevel level) {
+  static WebReply ofRead(ReadResult<KvResult> outcome, ReadLevel level) {
     if (outcome instanceof ReadResult.Rejected<KvResult> rejected
         && rejected.reason() == RejectReason.TOO_LARGE
         && level instanceof ReadLevel.Stale stale
@@ -226,7 +216,7 @@ final class Answers {
               ? rejected.detail()
               : "token " + stale.token().get().asText() + " is not in the history of its partition";
       return json(
-          StatusCodes.BAD_REQUEST,
+          400,
           explained(
               object().put("error", "unknown-token"),
               rejected.cause().code(),
@@ -236,30 +226,25 @@ final class Answers {
     return ofRead(outcome);
   }
 
-  private static HttpResponse ofRead(ReadResult<KvResult> outcome) {
+  private static WebReply ofRead(ReadResult<KvResult> outcome) {
     if (outcome instanceof ReadResult.Rejected<KvResult> rejected) {
       return rejected(rejected);
     }
     ReadResult.Answered<KvResult> answered = (ReadResult.Answered<KvResult>) outcome;
     if (answered.result() instanceof KvResult.Found found) {
-      return withToken(
-              HttpResponse.create()
-                  .withEntity(
-                      HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, found.value())),
-              answered.token())
-          .addHeader(RawHeader.create("Kv-Index", Long.toString(found.index())))
-          .addHeader(RawHeader.create("Kv-Version", Long.toString(found.version())));
+      return withToken(WebReply.of(200, found.value().toArrayUnsafe()), answered.token())
+          .withHeader("Kv-Index", Long.toString(found.index()))
+          .withHeader("Kv-Version", Long.toString(found.version()));
     }
-    return withToken(
-        error(StatusCodes.NOT_FOUND, "absent", "there is no such key"), answered.token());
+    return withToken(error(404, "absent", "there is no such key"), answered.token());
   }
 
-  static HttpResponse ofDigest(ReadResult<KvResult> outcome) {
+  static WebReply ofDigest(ReadResult<KvResult> outcome) {
     if (outcome instanceof ReadResult.Answered<KvResult> answered
         && answered.result() instanceof KvResult.Digest digest) {
       return withToken(
           json(
-              StatusCodes.OK,
+              200,
               object()
                   .put("partition", answered.token().partition().value())
                   .put("appliedIndex", answered.token().index())
@@ -273,8 +258,8 @@ final class Answers {
     return ofRead(outcome);
   }
 
-  static HttpResponse withToken(HttpResponse response, Token token) {
-    return response.addHeader(RawHeader.create("Raft-Token", token.asText()));
+  static WebReply withToken(WebReply response, Token token) {
+    return response.withHeader("Raft-Token", token.asText());
   }
 
   /** An enum constant as it is written in JSON. */

@@ -1,15 +1,9 @@
 package org.raftactors.examples.kv;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.util.AsciiString;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.WebReply;
+import org.raftactors.cluster.WebRequest;
 
 /**
  * The conditional headers of a request (RFC 9110, section 13). The service issues no entity tags,
@@ -29,44 +23,25 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean isPartial) {
     WILDCARD,
     TAGS;
 
-    static Match of(List<String> values) {
-      if (values.isEmpty()) {
-        return NO_HEADER;
-      }
-      return values.stream().allMatch(value -> value.strip().equals("*")) ? WILDCARD : TAGS;
+    static Match of(Optional<String> header) {
+      return header.map(value -> value.strip().equals("*") ? WILDCARD : TAGS).orElse(NO_HEADER);
     }
   }
-
-  static final Conditions NONE = new Conditions(Match.NO_HEADER, Match.NO_HEADER, false);
-
-  private static final List<AsciiString> HEADERS =
-      List.of(
-          HttpHeaderNames.IF_MATCH, HttpHeaderNames.IF_NONE_MATCH, HttpHeaderNames.CONTENT_RANGE);
 
   private static final String USE_CAS = ": use POST /kv/{key}/cas";
 
-  private static final HttpResponse NO_TAG_MATCHES =
+  private static final WebReply NO_TAG_MATCHES =
       failed("If-Match names an entity tag, but keys have no entity tags" + USE_CAS);
 
-  /** Reads the conditions from a function that returns all values of a header. */
-  static Conditions of(Function<String, List<String>> headers) {
+  static Conditions of(WebRequest request) {
     return new Conditions(
-        Match.of(headers.apply("If-Match")),
-        Match.of(headers.apply("If-None-Match")),
-        !headers.apply("Content-Range").isEmpty());
-  }
-
-  static boolean areIn(HttpHeaders headers) {
-    for (AsciiString name : HEADERS) {
-      if (headers.contains(name)) {
-        return true;
-      }
-    }
-    return false;
+        Match.of(request.header("If-Match")),
+        Match.of(request.header("If-None-Match")),
+        request.header("Content-Range").isPresent());
   }
 
   /** Returns the answer to a write that must not be proposed. */
-  Optional<HttpResponse> refusal(KvCommand write) {
+  Optional<WebReply> refusal(KvCommand write) {
     if (isPartial) {
       return unsupported("Content-Range is not supported: a write replaces the whole value");
     } else if (ifMatch == Match.TAGS) {
@@ -92,7 +67,7 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean isPartial) {
   }
 
   /** Returns the answer to a write from the outcome of its {@link #command}. */
-  HttpResponse answer(ProposalResult<KvResult> outcome) {
+  WebReply answer(ProposalResult<KvResult> outcome) {
     if (outcome instanceof ProposalResult.Committed<KvResult> committed) {
       KvResult result = committed.result();
       if (ifNoneMatch == Match.WILDCARD) {
@@ -107,22 +82,20 @@ record Conditions(Match ifMatch, Match ifNoneMatch, boolean isPartial) {
   }
 
   /** Returns the answer to a read, given the answer that it would get without conditions. */
-  HttpResponse answer(HttpResponse read) {
-    if (!read.status().isSuccess()) {
+  WebReply answer(WebReply read) {
+    if (read.status() != 200) {
       return read;
     } else if (ifMatch == Match.TAGS) {
       return NO_TAG_MATCHES;
     }
-    return ifNoneMatch == Match.WILDCARD
-        ? read.withEntity(HttpEntities.EMPTY).withStatus(StatusCodes.NOT_MODIFIED)
-        : read;
+    return ifNoneMatch == Match.WILDCARD ? new WebReply(304, new byte[0], read.headers()) : read;
   }
 
-  private static Optional<HttpResponse> unsupported(String message) {
+  private static Optional<WebReply> unsupported(String message) {
     return Optional.of(Answers.bad(message));
   }
 
-  private static HttpResponse failed(String message) {
-    return Answers.error(StatusCodes.PRECONDITION_FAILED, "precondition-failed", message);
+  private static WebReply failed(String message) {
+    return Answers.error(412, "precondition-failed", message);
   }
 }

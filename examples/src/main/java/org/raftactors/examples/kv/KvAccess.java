@@ -1,42 +1,44 @@
 package org.raftactors.examples.kv;
 
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.DecoderResult;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpRequest;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.raftactors.admin.auth.Access;
 import org.raftactors.admin.auth.BrowserGuard;
+import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.admin.auth.TokenGuard;
+import org.raftactors.admin.http.AdminRoutes;
+import org.raftactors.admin.http.UnguardedRoutes;
+import org.raftactors.cluster.WebReply;
 
 /**
- * Checks the token of each request. A server without tokens instead keeps foreign web pages away. A
- * refused request goes on with a {@link RefusedException}.
+ * Checks the token of each request. Without a file of tokens, the keys are open to all callers
+ * except foreign web pages, and so is the status on loopback. All other routes then need the local
+ * token, as at the server for operators.
  */
-@ChannelHandler.Sharable
-final class KvAccess extends ChannelInboundHandlerAdapter {
+final class KvAccess {
 
   /** Load balancers ask for these under any host name, and the answers hold no data. */
   private static final Pattern HEALTH = Pattern.compile("/health/(live|ready|leader)(\\?.*)?");
 
-  private final @Nullable TokenGuard tokens;
+  private final ActorSystem<?> system;
+  private final boolean hasFile;
+  private final boolean isLoopback;
+  private final LocalToken local;
+  private final TokenGuard tokens;
+  private final BrowserGuard hostNames;
 
-  /** Only for loopback: elsewhere, clients may know the node by any name. */
-  private final @Nullable BrowserGuard hostNames;
-
-  KvAccess(ActorSystem<?> system, InetSocketAddress listensAt) {
-    boolean hasTokens = !system.settings().config().getString(TokenGuard.SETTING).isEmpty();
-    boolean isLoopback = !listensAt.isUnresolved() && listensAt.getAddress().isLoopbackAddress();
-    tokens = hasTokens ? new TokenGuard(system, KvAccess::needed) : null;
-    hostNames = !hasTokens && isLoopback ? new BrowserGuard(system) : null;
+  KvAccess(ActorSystem<?> system, InetAddress address, int port) {
+    this.system = system;
+    hasFile = !system.settings().config().getString(TokenGuard.SETTING).isEmpty();
+    isLoopback = address.isLoopbackAddress();
+    local = new LocalToken(address, port);
+    tokens = new TokenGuard(system, hasFile ? KvAccess::needed : this::neededWithoutFile, local);
+    hostNames = new BrowserGuard(system);
   }
 
   static Access needed(String method, String path) {
@@ -46,26 +48,39 @@ final class KvAccess extends ChannelInboundHandlerAdapter {
     return Access.ofAdminRoutes(method, path);
   }
 
-  @Override
-  public void channelRead(ChannelHandlerContext context, Object part) {
-    if (part instanceof HttpRequest head && head.decoderResult().isSuccess()) {
-      refusal(head)
-          .map(response -> DecoderResult.failure(new RefusedException(response)))
-          .ifPresent(head::setDecoderResult);
-    }
-    context.fireChannelRead(part);
+  private Access neededWithoutFile(String method, String path) {
+    Access needed = needed(method, path);
+    boolean isClosed = needed == Access.ADMIN || (needed == Access.MONITOR && !isLoopback);
+    return isClosed ? needed : Access.PUBLIC;
   }
 
-  private Optional<HttpResponse> refusal(HttpRequest head) {
-    String method = head.method().name();
-    HttpHeaders headers = head.headers();
-    if (tokens != null) {
-      return tokens.refusal(method, head.uri(), headers.get(HttpHeaderNames.AUTHORIZATION, ""));
+  /** Writes the local token, if it is in use. The server must hold its port. */
+  void publishToken() {
+    if (!hasFile) {
+      local.keepPublished(system);
     }
-    Optional<HttpResponse> refusal =
-        BrowserGuard.otherOrigin(method, name -> headers.get(name, ""));
-    return refusal.isPresent() || hostNames == null || HEALTH.matcher(head.uri()).matches()
-        ? refusal
-        : hostNames.foreignHost(headers.get(HttpHeaderNames.HOST, ""));
+  }
+
+  /** Adds the status page to the routes for operators, and shows each role only what it may see. */
+  Route guarded(Route ofOperators) {
+    return UnguardedRoutes.behind(tokens, ofOperators.orElse(AdminRoutes.page()));
+  }
+
+  /** The function returns the value of a header, which is empty if there is none. */
+  Optional<WebReply> refusal(String method, String target, UnaryOperator<String> headers) {
+    return foreignPage(method, target, headers)
+        .or(() -> tokens.refusal(method, target, headers.apply("Authorization")))
+        .map(response -> OperatorRoutes.replyOf(response, system));
+  }
+
+  private Optional<HttpResponse> foreignPage(
+      String method, String target, UnaryOperator<String> headers) {
+    if (hasFile) {
+      return Optional.empty();
+    }
+    // Beyond loopback, clients may know the node by any name.
+    boolean checksHost = isLoopback && !HEALTH.matcher(target).matches();
+    return BrowserGuard.otherOrigin(method, headers)
+        .or(() -> checksHost ? hostNames.foreignHost(headers.apply("Host")) : Optional.empty());
   }
 }

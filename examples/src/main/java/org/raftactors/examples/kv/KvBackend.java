@@ -27,6 +27,6 @@ interface KvBackend {
   /** The partitions of the store. */
   List<PartitionId> partitionIds();
 
-  /** Routes for operators that every node has. */
+  /** Routes for operators that every node has. They do not check their callers. */
   Route adminRoutes();
 }

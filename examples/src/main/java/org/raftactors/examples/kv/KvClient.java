@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ final class KvClient {
       Options before the request:
         --id ID       Sets the Idempotency-Key of a write. A retry with the same ID within five minutes
                       is applied only once. If a node gives no definite answer, the next node is asked.
+                      Without this option, add takes a random ID.
         --show-token  Writes the Raft-Token of the answer to stderr, for use with --at-least.
 
       The request goes to the first reachable node in the environment variable KV_NODES. The default is
@@ -197,6 +199,7 @@ final class KvClient {
       err.println("kv: NUMBER is '" + number + "', but must be " + Decimal.RULE);
       return BAD;
     }
+    id = id.or(() -> Optional.of(new IdempotencyKey(UUID.randomUUID().toString())));
     return print(post(key(key) + "/add", json.createObjectNode().put("by", by.getAsLong())));
   }
 

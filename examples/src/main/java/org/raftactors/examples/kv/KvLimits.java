@@ -11,7 +11,7 @@ import java.util.List;
  * @param maxKeyBytes longest key, in bytes of UTF-8
  * @param maxValueBytes longest value, in bytes
  * @param maxStaleness greatest lag of a replica that serves a stale read, unless the read names one
- * @param bodyTimeout longest time for the head of a request to arrive, and for each MiB of its body
+ * @param bodyTimeout longest time for each MiB of a body to arrive
  * @param requestTimeout longest time for a whole request, retries included
  */
 record KvLimits(
@@ -92,7 +92,7 @@ record KvLimits(
   }
 
   /** The longest JSON body of a compare-and-set: two values, each character escaped. */
-  long maxCompareAndSetBytes() {
-    return 1024 + 12L * maxValueBytes;
+  int maxCompareAndSetBytes() {
+    return 1024 + 12 * maxValueBytes;
   }
 }

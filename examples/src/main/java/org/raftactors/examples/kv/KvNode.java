@@ -1,6 +1,7 @@
 package org.raftactors.examples.kv;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,12 +15,12 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.raftactors.admin.server.PortCheck;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.http.WebRoutes;
 import org.raftactors.security.Security;
 import org.raftactors.state.StateStore;
 import org.slf4j.Logger;
@@ -44,13 +45,10 @@ public final class KvNode {
 
   private static volatile boolean signalled;
 
-  /** Makes what stands behind the routes. */
-  interface Backends {
-    KvBackend create(
-        ActorSystem<?> system,
-        RaftNode node,
-        RaftClient<KvCommand, KvQuery, KvResult> client,
-        Duration deadline);
+  /** Adds routes beside those of the service. */
+  interface MoreRoutes {
+    void add(
+        WebRoutes routes, ActorSystem<?> system, RaftClient<KvCommand, KvQuery, KvResult> client);
   }
 
   private KvNode() {}
@@ -61,10 +59,10 @@ public final class KvNode {
    * @param arguments see {@code --help}
    */
   public static void main(String[] arguments) {
-    run(arguments, RaftBackend::new);
+    run(arguments, (routes, system, client) -> {});
   }
 
-  static void run(String[] arguments, Backends backends) {
+  static void run(String[] arguments, MoreRoutes more) {
     if (List.of(arguments).contains("--help")) {
       System.out.print(NodeArguments.help());
       return;
@@ -101,8 +99,8 @@ public final class KvNode {
       return;
     }
     try {
-      serve(system, parsed, limits, node, backends);
-    } catch (RuntimeException | ExecutionException e) {
+      serve(system, parsed, limits, node, more);
+    } catch (IOException | RuntimeException | ExecutionException e) {
       if (signalled) {
         return; // A start that was cut short: the shutdown knows how to end.
       }
@@ -120,26 +118,21 @@ public final class KvNode {
       NodeArguments arguments,
       KvLimits limits,
       RaftNode node,
-      Backends backends)
-      throws ExecutionException, InterruptedException {
+      MoreRoutes more)
+      throws IOException, ExecutionException, InterruptedException {
 
     RaftApplication<KvCommand, KvQuery, KvResult> application = KvMachines.application(system);
     RaftClient<KvCommand, KvQuery, KvResult> client = node.client(application);
-    KvBackend backend = backends.create(system, node, client, limits.requestTimeout());
+    KvBackend backend = new RaftBackend(system, node, client, limits.requestTimeout());
+    WebRoutes routes = new WebRoutes();
+    more.add(routes, system, client);
     // HTTP comes first: a node that waits for others can say so.
-    KvServer server =
-        new KvServer(
-            system,
-            arguments.bind(),
-            arguments.httpPort(),
-            HttpSettings.of(ServerSettings.create(system.classicSystem()), limits),
-            backend,
-            limits);
-    server.onFailure(KvNode::haltWithoutServer);
+    String scheme =
+        KvServer.open(system, arguments.bind(), arguments.httpPort(), routes, backend, limits);
     LOG.info(
         "Node {} listens for clients at {}://{}:{}",
         arguments.nodeId(),
-        server.scheme(),
+        scheme,
         arguments.host(),
         arguments.httpPort());
     if (KvMachines.isOnDisk(node.start(application).toCompletableFuture().get().clusterId())) {
@@ -156,15 +149,6 @@ public final class KvNode {
     if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
       signalled = true;
       System.exit(stop(system, CoordinatedShutdown.jvmExitReason()) ? 0 : 1);
-    }
-  }
-
-  /** Ends a node that no client can reach any more. A clean stop would need memory. */
-  private static void haltWithoutServer() {
-    try {
-      System.err.println("kv-node: the HTTP server has failed, most likely for lack of memory");
-    } finally {
-      Runtime.getRuntime().halt(1);
     }
   }
 

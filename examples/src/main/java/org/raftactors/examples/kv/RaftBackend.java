@@ -16,16 +16,13 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
-import org.raftactors.admin.auth.TokenGuard;
-import org.raftactors.admin.http.AdminRoutes;
 import org.raftactors.admin.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 
 /** A real node behind the routes. */
-class RaftBackend implements KvBackend {
+final class RaftBackend implements KvBackend {
 
   /** Longest wait for a digest from the replica on this node. */
   private static final Duration LOCAL = Duration.ofSeconds(10);
@@ -36,7 +33,6 @@ class RaftBackend implements KvBackend {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final RaftClient<KvCommand, KvQuery, KvResult> client;
-  private final RaftSession<KvCommand, KvResult> session;
   private final Duration deadline;
 
   RaftBackend(
@@ -47,16 +43,12 @@ class RaftBackend implements KvBackend {
     this.system = system;
     this.node = node;
     this.client = client;
-    this.session = client.renewingSession();
     this.deadline = deadline;
   }
 
   @Override
   public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command) {
-    // The first release cannot decode an addition. Sessions begin only when no node runs it.
-    return command instanceof KvCommand.Add
-        ? session.propose(command.key(), command, deadline)
-        : client.propose(command.key(), command, deadline);
+    return client.propose(command.key(), command, deadline);
   }
 
   @Override
@@ -110,8 +102,6 @@ class RaftBackend implements KvBackend {
 
   @Override
   public Route adminRoutes() {
-    boolean hasTokens = !system.settings().config().getString(TokenGuard.SETTING).isEmpty();
-    Route routes = hasTokens ? AdminRoutes.of(system) : UnguardedRoutes.of(system);
-    return routes.orElse(UnguardedRoutes.metrics(system));
+    return UnguardedRoutes.of(system).orElse(UnguardedRoutes.metrics(system));
   }
 }

@@ -1,12 +1,10 @@
 package org.raftactors.examples.kv;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
 import org.raftactors.Token;
+import org.raftactors.http.WebCall;
 
 /** The read level that the parameters of a request ask for. */
 final class ReadLevels {
@@ -19,12 +17,10 @@ final class ReadLevels {
    * @param maxStaleness for a stale read that names no lag
    * @throws IllegalArgumentException saying what is wrong with them
    */
-  static ReadLevel parse(List<Map.Entry<String, String>> parameters, Duration maxStaleness) {
-    Map<String, String> first = new HashMap<>();
-    parameters.forEach(parameter -> first.putIfAbsent(parameter.getKey(), parameter.getValue()));
-    String name = first.getOrDefault("level", "linearizable");
-    String maxLagMs = first.get("maxLagMs");
-    String token = first.get("token");
+  static ReadLevel parse(WebCall call, Duration maxStaleness) {
+    String name = call.query("level").orElse("linearizable");
+    String maxLagMs = call.query("maxLagMs").orElse(null);
+    String token = call.query("token").orElse(null);
     ReadLevel level =
         switch (name) {
           case "linearizable" -> ReadLevel.LINEARIZABLE;

@@ -107,7 +107,9 @@ public final class NodeClient {
           http.send(
               request.uri(uri).timeout(Duration.ofSeconds(40)).build(),
               HttpResponse.BodyHandlers.ofString());
-      return new Reply(response.statusCode(), response.body(), response.headers());
+      // A starting node writes its token just after it has opened its port. A 401 has no effect.
+      int status = response.statusCode() == 401 ? Reply.NOT_SENT : response.statusCode();
+      return new Reply(status, response.body(), response.headers());
     } catch (ConnectException | HttpConnectTimeoutException e) {
       return new Reply(Reply.NOT_SENT, e.toString(), none);
     } catch (IOException e) {

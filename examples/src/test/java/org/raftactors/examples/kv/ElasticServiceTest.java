@@ -16,18 +16,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Token;
+import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.testkit.ports.FreePorts;
@@ -73,15 +74,8 @@ class ElasticServiceTest {
       RaftNode node = RaftNode.get(system);
       KvBackend backend =
           new RaftBackend(system, node, node.client(application), Duration.ofSeconds(5));
-      KvServer server =
-          new KvServer(
-              system,
-              HOST,
-              0,
-              ServerSettings.create(system.classicSystem()),
-              backend,
-              KvLimits.from(config));
-      addresses.add("http://" + HOST + ":" + server.port());
+      int httpPort = ServedStore.serve(system, backend, KvLimits.from(config));
+      addresses.add("http://" + HOST + ":" + httpPort);
       node.start(application);
     }
   }
@@ -188,7 +182,8 @@ class ElasticServiceTest {
   private HttpResponse<String> send(String line, int status) {
     String[] words = line.split(" ", 3);
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create(addresses.get(1) + words[1]))
+        new ClientCredentials(Map.of())
+            .request(URI.create(addresses.get(1) + words[1]))
             .header("Idempotency-Key", UUID.randomUUID().toString())
             .method(words[0], HttpRequest.BodyPublishers.ofString(words.length > 2 ? words[2] : ""))
             .build();

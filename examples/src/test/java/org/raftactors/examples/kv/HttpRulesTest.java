@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.server.Directives;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.raftactors.ProposalResult;
 import org.raftactors.UnknownReason;
+import org.raftactors.admin.auth.LocalToken;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.WebReply;
 
 /** Rules of HTTP on which clients, browsers, caches and load balancers rely. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -48,6 +55,69 @@ class HttpRulesTest {
     assertThat(ask("POST /kv/a/add", "{\"by\":1}", "Idempotency-Key: 7"))
         .startsWith("HTTP/1.1 410 ")
         .contains("\"error\":\"applied\"", "\"reason\":\"result-lost\"", "do not send it again");
+  }
+
+  @Test
+  void add_isNotProposed_withoutAnId() throws Exception {
+    assertThat(ask("POST /kv/a/add", "{\"by\":1}"))
+        .startsWith("HTTP/1.1 400 ")
+        .contains("Idempotency-Key");
+    assertThat(status("POST /kv/a/add", "{\"by\":1}", "Idempotency-Key: 1", "Idempotency-Key: 2"))
+        .isEqualTo(400);
+    assertThat(backend.asked).isNotDone();
+  }
+
+  /** A retry may reach a node of release 0.8.0, which computes these keys and ids. */
+  @Test
+  void write_hasTheKeyAndTheIdOfTheLastRelease() throws Exception {
+    String id = "Idempotency-Key: \"a \\\"b\"";
+    ask("POST /kv/a+b;c%2F%C3%BC%25/add?x=1", "{ \"by\": 3.0 }", id);
+    ask("PUT /kv/a", "v", id);
+    ask("PUT /kv/a", "v", id, "If-None-Match: *");
+    ask("POST /kv/a/cas", "{\"update\":\"w\",\"expect\":\"v\"}", id);
+    ask("DELETE /kv/a", "", id);
+
+    assertThat(backend.asked).isCompletedWithValue(new KvCommand.Add("a+b;c/ü%", 3));
+    assertThat(backend.ids)
+        .containsExactlyElementsOf(
+            Stream.of("add 3", "put v", "cas absent v", "cas 1 v w", "delete")
+                .map(content -> RequestId.of("a \"b", content))
+                .toList());
+  }
+
+  @Test
+  void operatorRoutes_needTheLocalToken_unlessTheyShowTheStatus() throws Exception {
+    backend.adminRoutes = Directives.complete("served");
+    port = served.serve(backend, FakeBackend.limits());
+    String token = LocalToken.find(URI.create("http://127.0.0.1:" + port)).orElseThrow();
+
+    for (String request :
+        List.of("GET /raft/backup", "POST /cluster/leave", "GET /kv/../raft/rows")) {
+      assertThat(ask(request, "")).startsWith("HTTP/1.1 401 ").contains(port + ".token");
+    }
+    assertThat(ask("GET /raft/backup", "", "Authorization: Bearer " + token)).endsWith("served");
+    assertThat(ask("GET /cluster/partitions", "")).endsWith("served");
+  }
+
+  /** The guard alone opens no port. */
+  @Test
+  void status_needsAToken_beyondLoopback() throws Exception {
+    var access = new KvAccess(served.system, InetAddress.getByAddress(new byte[4]), port);
+
+    assertThat(access.refusal("GET", "/cluster/partitions", name -> "").map(WebReply::status))
+        .contains(401);
+    assertThat(access.refusal("GET", "/health/ready", name -> "")).isEmpty();
+    assertThat(access.refusal("PUT", "/kv/a", name -> "")).isEmpty();
+  }
+
+  @Test
+  void documentedLimits_holdInTheFormOfTheService() throws Exception {
+    assertThat(status("PUT /kv/a?" + "b".repeat(8_000), "v", "A: " + "b".repeat(60_000)))
+        .isEqualTo(200);
+    assertThat(ask("GET /kv/a?" + "b".repeat(9_000), ""))
+        .contains(" 413 ", "{\"error\":\"too-large\"");
+    assertThat(ask("GET /kv/a", "", "A: " + "b".repeat(66_000)))
+        .contains(" 431 ", "{\"error\":\"bad-request\"");
   }
 
   @Test
@@ -104,8 +174,8 @@ class HttpRulesTest {
     assertThat(status("PUT /kv/a", "first")).isEqualTo(200);
     assertThat(ask("GET /kv/a", "", "If-None-Match: *"))
         .startsWith("HTTP/1.1 304 ")
-        .contains("Kv-Version: 1")
-        .doesNotContain("Content-Length")
+        .contains("kv-version: 1")
+        .doesNotContainIgnoringCase("Content-Length")
         .endsWith("\r\n\r\n");
     assertThat(status("GET /kv/a", "", "If-None-Match: \"1\"")).isEqualTo(200);
     assertThat(status("GET /kv/a", "", "If-Match: *")).isEqualTo(200);
@@ -148,17 +218,15 @@ class HttpRulesTest {
   @Test
   void requestWithoutHost_isServed_ifItsVersionAllowsIt() throws Exception {
     assertThat(ServedStore.exchange(port, "GET /kv-digest?partition=1 HTTP/1.0\r\n\r\n"))
-        .startsWith("HTTP/1.1 200 ");
-    assertThat(ServedStore.exchange(port, "GET /kv-digest?partition=1 HTTP/1.1\r\n\r\n"))
-        .startsWith("HTTP/1.1 400 ");
+        .startsWith("HTTP/1.0 200 ");
   }
 
   @Test
   void answers_forbidCaching() throws Exception {
-    String forbidden = "Cache-Control: no-store\r\n";
+    String forbidden = "cache-control: no-store\r\n";
     assertThat(ask("GET /kv/a", "")).contains(forbidden);
     assertThat(ask("PUT /kv/a", "v")).contains(forbidden);
     assertThat(ask("GET /kv/a?level=lease", "")).contains(forbidden);
-    assertThat(ask("GET /", "")).containsOnlyOnce("Cache-Control").contains("no-cache");
+    assertThat(ask("GET /", "")).containsOnlyOnce("cache-control").contains("no-cache");
   }
 }

@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,9 +40,8 @@ class KvClientTest {
 
   @BeforeEach
   void bind() throws Exception {
-    ServerSettings settings = ServerSettings.create(system.classicSystem());
-    KvServer server = new KvServer(system, "127.0.0.1", 0, settings, backend, FakeBackend.limits());
-    nodes = List.of(nobody(), "http://127.0.0.1:" + server.port());
+    int httpPort = ServedStore.serve(system, backend, FakeBackend.limits());
+    nodes = List.of(nobody(), "http://127.0.0.1:" + httpPort);
   }
 
   @AfterEach
@@ -129,16 +127,16 @@ class KvClientTest {
   @Test
   void writeWithAnId_goesToTheNextNodeAndStaysUnknown_ifThatRefuses() throws Exception {
     FakeBackend next = new FakeBackend();
-    ServerSettings settings = ServerSettings.create(system.classicSystem());
-    KvServer server = new KvServer(system, "127.0.0.1", 0, settings, next, FakeBackend.limits());
-    nodes = List.of(nodes.get(1), "http://127.0.0.1:" + server.port());
+    int httpPort = ServedStore.serve(system, next, FakeBackend.limits());
+    nodes = List.of(nodes.get(1), "http://127.0.0.1:" + httpPort);
     backend.nextProposal =
         CompletableFuture.completedFuture(new ProposalResult.Unknown<>(UnknownReason.STOPPED));
-    assertThat(kv("add", "a", "1")).isEqualTo(4);
+    assertThat(kv("put", "a", "1")).isEqualTo(4);
     assertThat(next.asked).isNotDone();
 
-    assertThat(kv("--id", "order 7", "add", "a", "1")).isZero();
-    assertThat(next.ids).hasSize(1).isEqualTo(backend.ids);
+    assertThat(kv("--id", "order 7", "put", "a", "1")).isZero();
+    assertThat(kv("add", "a", "1")).isZero();
+    assertThat(next.ids).hasSize(2).doesNotHaveDuplicates().isEqualTo(backend.ids);
 
     next.nextProposal =
         CompletableFuture.completedFuture(
@@ -156,7 +154,7 @@ class KvClientTest {
     String node = nodes.get(1);
     String inDoubt = answering(504, "{\"error\":\"unknown\",\"reason\":\"timed-out\"}");
     assertThat(kv(List.of(inDoubt, node, node), "", "--id", "7", "add", "a", "1")).isEqualTo(5);
-    assertThat(backend.ids).hasSize(1);
+    assertThat(backend.ids).hasSize(2);
 
     String released = answering(504, "{\"error\":\"unknown\",\"reason\":\"result-lost\"}");
     assertThat(kv(List.of(released), "", "cas", "a", "1", "2")).isEqualTo(5);

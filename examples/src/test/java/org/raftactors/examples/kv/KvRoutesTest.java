@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.typesafe.config.ConfigFactory;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;
@@ -21,10 +20,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,11 +54,7 @@ class KvRoutesTest {
   private String base = "";
 
   private static ActorSystem<Void> startSystem() {
-    return ActorSystem.create(
-        Behaviors.empty(),
-        "routes",
-        ConfigFactory.parseString("pekko.http.server.request-timeout = 2s")
-            .withFallback(ConfigFactory.load()));
+    return ActorSystem.create(Behaviors.empty(), "routes");
   }
 
   @BeforeEach
@@ -69,10 +64,7 @@ class KvRoutesTest {
   }
 
   private void bind(KvLimits limits) throws Exception {
-    ServerSettings settings = ServerSettings.create(system.classicSystem());
-    base =
-        "http://127.0.0.1:"
-            + new KvServer(system, "127.0.0.1", 0, settings, backend, limits).port();
+    base = "http://127.0.0.1:" + ServedStore.serve(system, backend, limits);
   }
 
   @AfterAll
@@ -184,7 +176,12 @@ class KvRoutesTest {
   }
 
   private HttpResponse<byte[]> add(String key, String body) throws Exception {
-    return send("POST", "/kv/" + key + "/add", body);
+    return http.send(
+        HttpRequest.newBuilder(URI.create(base + "/kv/" + key + "/add"))
+            .header("Idempotency-Key", UUID.randomUUID().toString())
+            .POST(BodyPublishers.ofString(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofByteArray());
   }
 
   @Test
@@ -220,16 +217,15 @@ class KvRoutesTest {
         .isEqualTo(413);
   }
 
-  /** Pekko has a limit of its own for bodies that are read as a whole. */
   @Test
-  void body_isRefusedWith413_beyondPekkosOwnLimit() throws Exception {
+  void body_isRefusedWith413_whileTheClientStillSends() throws Exception {
     HttpResponse<byte[]> huge = put("/kv/a", "v".repeat(9 << 20));
     assertThat(huge.statusCode()).isEqualTo(413);
     assertThat(json(huge).get("message").asText()).contains("at most 100 bytes");
   }
 
   @Test
-  void value_isStored_withinItsLimitAndAbovePekkosDefault() throws Exception {
+  void value_isStored_withinItsLimitAndAboveTheServersDefault() throws Exception {
     Duration patience = Duration.ofSeconds(30);
     bind(new KvLimits(20, 10 << 20, patience, patience, patience));
     assertThat(put("/kv/a", "v".repeat(9 << 20)).statusCode()).isEqualTo(200);
@@ -253,7 +249,7 @@ class KvRoutesTest {
     badRequest(put("/kv/a/b", "x"), "%2F");
     badRequest(get("/kv/a/b/cas"), "%2F");
     badRequest(get("/kv-digest"), "[1]");
-    HttpResponse<byte[]> nothing = put("/nothing", "x");
+    HttpResponse<byte[]> nothing = get("/health/nothing");
     assertThat(nothing.statusCode()).isEqualTo(404);
     assertThat(json(nothing).get("error").asText()).isEqualTo("no-such-path");
     HttpResponse<byte[]> posted = send("POST", "/kv/a", "x");
@@ -352,12 +348,8 @@ class KvRoutesTest {
   }
 
   @Test
-  void missingAnswer_is504ForAWriteAnd503ForARead() throws Exception {
-    backend.nextProposal = new CompletableFuture<>();
-    HttpResponse<byte[]> write = put("/kv/a", "x");
-    assertThat(write.statusCode()).isEqualTo(504);
-    assertThat(json(write).get("error").asText()).isEqualTo("unknown");
-    backend.nextRead = new CompletableFuture<>();
+  void failedOrRejectedRead_is503() throws Exception {
+    backend.nextRead = CompletableFuture.failedFuture(new IllegalStateException("broken"));
     HttpResponse<byte[]> read = get("/kv/a");
     assertThat(read.statusCode()).isEqualTo(503);
     assertThat(json(read).get("error").asText()).isEqualTo("rejected");

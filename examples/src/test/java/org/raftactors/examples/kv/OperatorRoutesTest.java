@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -17,14 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
@@ -57,16 +57,7 @@ class OperatorRoutesTest {
         RaftApplication.of(KvCodecs.ALL, partition -> new KvStateMachine());
     RaftNode raft = RaftNode.get(system);
     KvBackend backend = new RaftBackend(system, raft, raft.client(application), LONG);
-    node =
-        "http://127.0.0.1:"
-            + new KvServer(
-                    system,
-                    host,
-                    0,
-                    ServerSettings.create(system.classicSystem()),
-                    backend,
-                    FakeBackend.limits())
-                .port();
+    node = "http://127.0.0.1:" + ServedStore.serve(system, backend, FakeBackend.limits());
     get(raft.start(application));
     await().atMost(LONG).until(() -> send("GET", "/health/ready", "").statusCode() == 200);
   }
@@ -80,7 +71,9 @@ class OperatorRoutesTest {
   private static HttpResponse<String> send(String method, String path, String body)
       throws Exception {
     return HTTP.send(
-        HttpRequest.newBuilder(URI.create(node + path))
+        new ClientCredentials(Map.of())
+            .request(URI.create(node + path))
+            .header("Idempotency-Key", UUID.randomUUID().toString())
             .timeout(LONG)
             .method(
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,11 +129,10 @@ class SecuredClusterTest {
     RaftNode raft = RaftNode.get(system);
     KvBackend backend =
         new RaftBackend(system, raft, raft.client(application), Duration.ofSeconds(3));
-    ServerSettings server = ServerSettings.create(system.classicSystem());
     Node node =
         new Node(
             system,
-            new KvServer(system, HOST, 0, server, backend, KvLimits.from(config)).port(),
+            ServedStore.serve(system, backend, KvLimits.from(config)),
             raft.start(application));
     nodes.add(node);
     return node;
@@ -237,7 +235,7 @@ class SecuredClusterTest {
     assertThat(awaitStatus(other, "write", "PUT /kv/c y", 422, "id-0"))
         .contains("idempotency-key-reused");
     awaitStatus(other, "write", "PUT /kv/c y", 400, "\"id-0");
-    assertThat(awaitStatus(other, "write", "POST /kv/c/add {\"by\":0}", 200))
+    assertThat(awaitStatus(other, "write", "POST /kv/c/add {\"by\":0}", 200, "last"))
         .startsWith("{\"value\":7,");
   }
 
@@ -317,7 +315,7 @@ class SecuredClusterTest {
                 "PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n"))
         .as("before the body has come")
         .startsWith("HTTP/1.1 401")
-        .contains("WWW-Authenticate: Bearer");
+        .contains("www-authenticate: Bearer");
     URI plain = URI.create("http://" + HOST + ":" + node.port() + "/health/live");
     assertThatThrownBy(
             () ->

@@ -11,7 +11,8 @@ import java.net.Socket;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.raftactors.http.WebRoutes;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** An actor system for HTTP servers of the service, and requests to them as plain text. */
 final class ServedStore implements AutoCloseable {
@@ -28,8 +29,13 @@ final class ServedStore implements AutoCloseable {
 
   /** Starts a server on the loopback interface, and returns its port. */
   int serve(KvBackend backend, KvLimits limits) throws Exception {
-    ServerSettings settings = ServerSettings.create(system.classicSystem());
-    return new KvServer(system, "127.0.0.1", 0, settings, backend, limits).port();
+    return serve(system, backend, limits);
+  }
+
+  static int serve(ActorSystem<?> system, KvBackend backend, KvLimits limits) throws Exception {
+    int port = FreePorts.one();
+    KvServer.open(system, "127.0.0.1", port, new WebRoutes(), backend, limits);
+    return port;
   }
 
   static Socket connect(int port) throws IOException {

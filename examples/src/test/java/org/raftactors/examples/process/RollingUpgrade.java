@@ -306,7 +306,11 @@ final class RollingUpgrade {
                   assertThat(
                           cluster
                               .client
-                              .post(upgraded.iterator().next(), "/kv/n/add", "{\"by\":1}", Map.of())
+                              .post(
+                                  upgraded.iterator().next(),
+                                  "/kv/n/add",
+                                  "{\"by\":1}",
+                                  Map.of("Idempotency-Key", "n"))
                               .body())
                       .contains("upgrade-required"));
     }

@@ -150,6 +150,7 @@ class LimitsPageTest {
       ## The server for callers
 
       This is the `WebServer` of `raft-cluster-http`. Idle connections and half-sent requests take no [place of a request](requests.md#callers-over-http). A 503 closes its connection.
+      A `WebPolicy` can change the sizes, the number of connections and the time for a body.
       When the server's one thread is fully busy, it prefers open connections, so in an extreme overload some new connections time out instead of getting 503.
 
       | What | Limit | Beyond the limit |
@@ -158,7 +159,8 @@ class LimitsPageTest {
       | Headers | {http/Connections#MOST_HEADERS} fields and 16 KiB | 431 |
       | Body | {http/Connections#MOST_BODY_BYTES bytes} | 413 |
       | Connections | 10,000, one for each 128 KiB of heap or 384 KiB with TLS, and half of the file descriptors | The connection that has waited longest for a request is closed. |
-      | Time without a complete request | {http/Connections#IDLE_SECONDS} s | The connection is closed. |
+      | Time until the headers of the next request are complete | {http/Connections#IDLE_SECONDS} s | The connection is closed. |
+      | Time for a body | 60 s | 400 |
       | Unfinished requests and unread replies | an eighth of the heap | The connections with the oldest of them are closed. |
       | Requests under way | another eighth | Large requests get 503. |
       | Time for requests under way at a stop | 8 s | 504 |
@@ -175,18 +177,18 @@ class LimitsPageTest {
 
       ## The key-value service
 
-      The comment of [`KvServer`](../examples/src/main/java/org/raftactors/examples/kv/KvServer.java) adds the limits on the server's memory and idle connections.
+      The service uses the `WebServer` of `raft-cluster-http`, with these limits.
 
       | What | Limit | Beyond the limit |
       |---|---|---|
       | Key | {kv.max-key-bytes} of UTF-8 (`kv.max-key-bytes`) | 413 |
-      | Value, or both values of a compare-and-set together | 2 MiB (`kv.max-value-bytes`) | 413 |
+      | Value, or both values of a compare-and-set together | 2 MiB (`kv.max-value-bytes`), and above 1 MiB a 24th of the heap | 413 |
       | Request target | 8 KiB (`max-uri-length`) | 413 |
-      | Headers | {LimitedHeaders#MAX_FIELDS} fields and {KvServer#MAX_HEADERS_BYTES bytes} | 431 |
+      | Headers | {http/Connections#MOST_HEADERS} fields and {KvPolicy#MAX_HEADERS_BYTES bytes} | 431 |
       | `Idempotency-Key` | {kv/IdempotencyKey#MAX_LENGTH} characters | 400 |
       | Body of `add` | {AddRequest#MAX_BYTES bytes} | 413 |
-      | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each 192 KiB of heap, and half of the file descriptors | The connection that has been unused for longest is closed, after at least 1 s. Until then, further clients wait. |
-      | Time for each MiB of a body | {kv.body-timeout} (`kv.body-timeout`) | 400, or 503 if the body is one of several above 4 KiB |
+      | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each {KvPolicy#HEAP_PER_CONNECTION bytes} of heap or 384 KiB with TLS, and half of the file descriptors | The connection that has waited longest for a request is closed. |
+      | Time for each MiB of a body | {kv.body-timeout} (`kv.body-timeout`) | 400 |
       | Time for an answer | {kv.request-timeout} (`kv.request-timeout`) | 504 for a write, and 503 for a read |
 
       ## Exit codes of a node

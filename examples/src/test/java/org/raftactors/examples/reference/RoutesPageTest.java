@@ -23,8 +23,9 @@ class RoutesPageTest {
   private static final Map<String, String> MOUNTED_BELOW =
       Map.of(
           "NodeRoutes.java", "/cluster",
-          "PartitionRoutes.java", "/cluster",
-          "KvRoutes.java", "/kv");
+          "PartitionRoutes.java", "/cluster");
+
+  private static final Pattern WEB_ROUTE = Pattern.compile("\\.on\\(\"([A-Z]+ /[^\"]*)\"");
 
   /** A line of {@link #PAGE} that describes a route: method and path, parameters, and the rest. */
   private static final Pattern ROUTE = Pattern.compile("(?m)^([A-Z]+) (/\\S*) \\|(.*?)\\|(.*)$");
@@ -49,8 +50,8 @@ class RoutesPageTest {
 
       The column *Role* names the lowest role that an [access token](security.md#tokens) must have. The roles are `monitor`,
       `read`, `write` and `admin`, and each role includes the roles before it. Send the token as `Authorization: Bearer TOKEN`.
-      Without a file of tokens, the server for operators accepts only its [local token](security.md#the-local-token), and **the
-      key-value service lets every caller use every route**. Below `admin`, answers lack all sentences that may name a key or quote an exception.
+      Without a file of tokens, a server accepts only its [local token](security.md#the-local-token). **The key-value service
+      then lets every caller read and write keys**, and on loopback also use the routes of `monitor`. Below `admin`, answers lack all sentences that may name a key or quote an exception.
 
       These statuses have the same meaning on all routes. The tables do not repeat 400, 401 and 403.
 
@@ -191,7 +192,7 @@ class RoutesPageTest {
       PUT /kv/{key} | | Stores the body as the value. The answer has `index`, `term`, `partition` and `version`. | 200, and those of a write
       DELETE /kv/{key} | | Deletes the key. The answer has `index`, `term`, `partition` and `deleted`. | 200, and those of a write
       POST /kv/{key}/cas | | Compares and sets the value. The body is `{"expect": string or null, "update": string}`. The answer has `swapped`, and the compared value as `actual`. | 200; 409 if the stored value is not UTF-8; and those of a write
-      POST /kv/{key}/add | | Adds to a decimal 64-bit integer. An absent key counts as 0. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
+      POST /kv/{key}/add | | Adds to a decimal 64-bit integer. An absent key counts as 0. The body is `{"by": whole number}`, and the header `Idempotency-Key` is required. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
       GET /kv-digest | `partition` | Returns a hash of one replica's state. | 200, 503
 
       `Kv-Version` counts the writes since the key was created. `Kv-Index` is the `index` of the last write, and can fall after a split or merge, whereas versions and tokens stay valid.
@@ -222,13 +223,17 @@ class RoutesPageTest {
   void page_describesEveryRoute() throws Exception {
     List<String> declared = new ArrayList<>();
     StringBuilder sources = new StringBuilder();
-    for (Path file : Sources.matching("(admin/http|examples/kv)/(?!Chaos)\\w+\\.java")) {
+    for (Path file : Sources.matching("(admin/http|examples/kv)/(?!\\w*Chaos)\\w+\\.java")) {
       String source = Files.readString(file);
       sources.append(source);
       if (source.contains("javadsl.server.")) {
         String base = MOUNTED_BELOW.getOrDefault(file.getFileName().toString(), "");
         declared.addAll(RouteScanner.routes(source, base));
       }
+      WEB_ROUTE
+          .matcher(source)
+          .results()
+          .forEach(it -> declared.add(it.group(1).replace("{key}", "{}")));
     }
     List<String> described = new ArrayList<>();
     StringBuilder page = new StringBuilder();

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the number of a server's connections, and the memory of their unfinished requests and
@@ -53,18 +54,25 @@ final class Connections {
   /** Holds the connections that hold much memory. The first has done so for longest. */
   private final Set<Connection> holders = new LinkedHashSet<>();
 
+  private final WebPolicy policy;
   private final long mostConnections;
   private final long mostBytes;
   private long allHeld;
 
   /** Leaves half of the file descriptors to the node. */
-  Connections(long heap, boolean tls) {
-    long most = Math.min(10_000, heap / 4 / (tls ? TLS_BYTES : PLAIN_BYTES));
+  Connections(long heap, boolean tls, WebPolicy policy) {
+    this.policy = policy;
+    long most = Math.min(policy.mostConnections(), heap / 4 / (tls ? TLS_BYTES : PLAIN_BYTES));
     mostConnections =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? Math.min(most, unix.getMaxFileDescriptorCount() / 2)
             : most;
     mostBytes = heap / 8;
+  }
+
+  /** Returns the policy's limit, as far as the memory for requests allows it. */
+  long mostBodyBytes(String method) {
+    return Math.min(policy.mostBodyBytes(method), Math.max(MOST_BODY_BYTES, mostBytes / COPIES));
   }
 
   /** Counts a new connection, which takes the place of the longest idle one if there is no room. */
@@ -79,12 +87,16 @@ final class Connections {
     }
   }
 
-  /** Only a reply restarts the idle time, so a request that never ends is cut off, too. */
+  /** Single bytes do not restart the idle time, so a request that never ends is cut off, too. */
   void sweep() {
     for (Connection each : List.copyOf(idle)) {
+      Runnable whenLate = each.whenBodyIsLate;
+      long waited = each.idleSeconds;
       each.idleSeconds += SWEEP_SECONDS;
-      if (each.idleSeconds > IDLE_SECONDS) {
+      if (whenLate == null && waited >= IDLE_SECONDS) {
         each.drop();
+      } else if (whenLate != null && SECONDS.toMillis(waited) >= policy.bodyTimeout().toMillis()) {
+        whenLate.run();
       }
     }
   }
@@ -96,13 +108,18 @@ final class Connections {
   final class Connection extends HttpRequestDecoder {
     private final Channel channel;
     private Buffer body = Buffer.buffer(0);
+    private long mostBody = MOST_BODY_BYTES;
+    private @Nullable Runnable whenBodyIsLate;
     private boolean awaitsReply;
     private long held;
     private int headers;
     private int idleSeconds;
 
     private Connection(Channel channel) {
-      super(new HttpDecoderConfig().setMaxHeaderSize(16 << 10));
+      super(
+          new HttpDecoderConfig()
+              .setMaxInitialLineLength(policy.mostLineBytes())
+              .setMaxHeaderSize(policy.mostHeaderBytes()));
       this.channel = channel;
     }
 
@@ -126,7 +143,10 @@ final class Connections {
       super.decode(context, in, out);
       awaitsReply = !out.isEmpty() && out.get(out.size() - 1) instanceof LastHttpContent;
       // The rest of a longer body is discarded.
-      hold(Math.min(held + (long) COPIES * (in.readerIndex() - before), COPIES * MOST_BODY_BYTES));
+      hold(
+          Math.min(
+              held + (long) COPIES * (in.readerIndex() - before),
+              COPIES * Math.max(mostBody, MOST_BODY_BYTES)));
     }
 
     @Override
@@ -138,15 +158,27 @@ final class Connections {
       }
     }
 
+    /** Begins the body of a request that the server has admitted. */
+    void expect(long mostBodyBytes, Runnable whenLate) {
+      mostBody = mostBodyBytes;
+      whenBodyIsLate = whenLate;
+      idleSeconds = 0;
+    }
+
     /** Keeps a part of the body, and returns false if the body is too long. */
     boolean append(Buffer part) {
-      return body.appendBuffer(part).length() <= MOST_BODY_BYTES;
+      int mebibytes = body.length() >> 20;
+      if ((body.appendBuffer(part).length() >> 20) > mebibytes) {
+        idleSeconds = 0;
+      }
+      return body.length() <= mostBody;
     }
 
     /** Gives up the complete request, which its handler now has, and returns its body. */
     byte[] begin() {
       byte[] bytes = body.getBytes();
       body = Buffer.buffer(0);
+      whenBodyIsLate = null;
       headers = 0;
       idle.remove(this);
       hold(0);
@@ -159,23 +191,31 @@ final class Connections {
 
     /** Writes a reply. If that ends the connection, a caller that still sends gets time to read. */
     void write(HttpServerRequest request, byte[] reply, boolean ends) {
+      whenBodyIsLate = null;
       idleSeconds = 0;
       idle.add(this);
       Future<Void> written = request.response().end(Buffer.buffer(reply));
       hold(held + (written.isComplete() ? 0 : reply.length));
       if (ends) {
-        int seconds = request.isEnded() ? 0 : 2;
         Runnable close =
             () -> {
               var unused = channel.close();
             };
         written.onComplete(
             any -> {
+              int seconds = request.isEnded() ? 0 : 2;
               var unused = channel.eventLoop().schedule(close, seconds, SECONDS);
             });
       } else {
         written.onSuccess(any -> readOn());
       }
+    }
+
+    /** Writes a part of a streamed reply. The connection is idle while the caller does not read. */
+    Future<Void> writePart(HttpServerRequest request, Buffer part) {
+      idleSeconds = 0;
+      idle.add(this);
+      return request.response().write(part).andThen(written -> idle.remove(this));
     }
 
     private void readOn() {
@@ -203,7 +243,7 @@ final class Connections {
     }
 
     /** Closes at once, although the caller has not read all that was written. */
-    private void drop() {
+    void drop() {
       allHeld -= holders.remove(this) ? held : 0;
       body = Buffer.buffer(0);
       open.remove(this);

@@ -38,35 +38,54 @@ public final class WebCall extends WebRequest {
   /** The name of each segment in the route. */
   volatile List<String> names = List.of();
 
+  private final String target;
   private final String query;
   private final byte[] body;
 
   private WebCall(
       String method,
+      String target,
       String path,
       List<String> segments,
       String query,
       Function<String, @Nullable String> headers,
       byte[] body) {
     super(method, path, query, body, headers);
+    this.target = target;
     this.segments = segments;
     this.query = query;
     this.body = body;
   }
 
   static WebCall of(
-      String method, String target, Function<String, @Nullable String> headers, byte[] body) {
-    var parts = new QueryStringDecoder(ORIGIN.matcher(target).replaceFirst(""));
+      String method, String sent, Function<String, @Nullable String> headers, byte[] body) {
+    String target = withoutOrigin(sent);
+    var parts = new QueryStringDecoder(target);
     String raw = parts.rawPath();
     // With invalid bytes, different keys would become equal.
     if (BAD_ESCAPE.matcher(raw).find() || parts.path().indexOf(NOT_UTF_8) >= 0) {
-      return new WebCall(method, raw, List.of(), parts.rawQuery(), headers, body);
+      return new WebCall(method, target, raw, List.of(), parts.rawQuery(), headers, body);
     }
     List<String> segments = Arrays.asList(raw.split("/", -1));
     segments.replaceAll(each -> new QueryStringDecoder(each).path());
     segments.set(0, method + " " + segments.get(0)); // A method may contain %, but has no escapes.
     String path = ESCAPED_SLASH.matcher(raw).find() ? raw : parts.path();
-    return new WebCall(method, path, segments, parts.rawQuery(), headers, body);
+    return new WebCall(method, target, path, segments, parts.rawQuery(), headers, body);
+  }
+
+  /** Removes the scheme and the host, which a caller may send before the path. */
+  static String withoutOrigin(String target) {
+    return ORIGIN.matcher(target).replaceFirst("");
+  }
+
+  /** {@return the method, such as {@code GET}} */
+  public String method() {
+    return toString().split(" ", 2)[0];
+  }
+
+  /** {@return the path and the query, as they were sent} */
+  public String target() {
+    return target;
   }
 
   /**

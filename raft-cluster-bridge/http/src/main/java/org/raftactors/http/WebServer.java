@@ -11,6 +11,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -20,12 +21,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.http.Connections.Connection;
@@ -34,7 +38,8 @@ import org.raftactors.http.Connections.Connection;
  * Serves {@link WebRoutes} over HTTP/1.1, with Vert.x. Open it in {@link
  * org.raftactors.cluster.RaftNode#serve}, which also closes it at the right moment.
  *
- * <p>The server has these limits, so that bad callers harm nobody else:
+ * <p>The server has these limits, so that bad callers harm nobody else. A {@link WebPolicy} can
+ * change some of them.
  *
  * <ul>
  *   <li>A request has a first line of at most 4 KiB (414), 100 headers with 16 KiB in all (431),
@@ -51,11 +56,16 @@ import org.raftactors.http.Connections.Connection;
  * <p>The requests of one connection are answered one after the other. A connection ends with a
  * reply of 503, so that rejections cannot take all of the server's time. A reply has {@code
  * Cache-Control: no-store} and {@code X-Content-Type-Options: nosniff}, unless it sets them itself.
+ *
+ * <p>The body of a reply can also be a {@link Flow.Publisher} of {@code byte[]}. The server sends
+ * its parts as fast as the caller reads them, and then ends the connection.
  */
 public final class WebServer implements AutoCloseable {
 
   private static final int BACKLOG = 256; // In a longer queue, most callers would have gone.
-  private static final WebReply TOO_LARGE = WebReply.of(413, "The body may have at most 1 MiB.");
+  private static final WebPolicy USUAL = new WebPolicy() {};
+  private static final WebReply LATE =
+      WebReply.of(400, "The request is not valid: the body did not arrive in time.");
   private static final WebReply BUSY =
       WebReply.of(503, "Rejected: too many large requests are under way.")
           .withHeader("Retry-After", "1");
@@ -69,15 +79,23 @@ public final class WebServer implements AutoCloseable {
   private final Vertx vertx = transport.newVertx();
   private final WebRoutes routes;
   private final @Nullable Supplier<SSLEngine> tls;
+  private final WebPolicy policy;
   private final Connections connections;
   private long bytesForRequests;
   private volatile boolean closing;
 
-  WebServer(String host, int port, WebRoutes routes, @Nullable Supplier<SSLEngine> tls, long heap)
+  WebServer(
+      String host,
+      int port,
+      WebRoutes routes,
+      @Nullable Supplier<SSLEngine> tls,
+      WebPolicy policy,
+      long heap)
       throws IOException {
     this.routes = routes;
     this.tls = tls;
-    this.connections = new Connections(heap, tls != null);
+    this.policy = policy;
+    this.connections = new Connections(heap, tls != null, policy);
     this.bytesForRequests = heap / 8;
     var options = new HttpServerOptions().setAcceptBacklog(BACKLOG).setHttp2ClearTextEnabled(false);
     options.setPerFrameWebSocketCompressionSupported(false);
@@ -109,7 +127,7 @@ public final class WebServer implements AutoCloseable {
    * @throws IOException if the server cannot listen there
    */
   public static WebServer open(String host, int port, WebRoutes routes) throws IOException {
-    return new WebServer(host, port, routes, null, Runtime.getRuntime().maxMemory());
+    return open(host, port, routes, null, USUAL);
   }
 
   /**
@@ -125,7 +143,24 @@ public final class WebServer implements AutoCloseable {
    */
   public static WebServer open(String host, int port, WebRoutes routes, Supplier<SSLEngine> tls)
       throws IOException {
-    return new WebServer(host, port, routes, tls, Runtime.getRuntime().maxMemory());
+    return open(host, port, routes, tls, USUAL);
+  }
+
+  /**
+   * Opens a port with a policy of its own.
+   *
+   * @param host the address at which the server listens, which is 0.0.0.0 for all addresses
+   * @param port the port, or 0 for any free port
+   * @param routes answer the requests
+   * @param tls makes an engine in server mode for each connection, or is null for plain HTTP
+   * @param policy has the limits, and checks each request before the routes
+   * @return the server, whose thread keeps the process alive until it is closed
+   * @throws IOException if the server cannot listen there
+   */
+  public static WebServer open(
+      String host, int port, WebRoutes routes, @Nullable Supplier<SSLEngine> tls, WebPolicy policy)
+      throws IOException {
+    return new WebServer(host, port, routes, tls, policy, Runtime.getRuntime().maxMemory());
   }
 
   /** {@return the port at which the server listens} */
@@ -163,34 +198,60 @@ public final class WebServer implements AutoCloseable {
 
   private void accept(Channel channel) {
     if (tls != null) {
-      channel.pipeline().addFirst(new SslHandler(tls.get()));
+      var handler = new SslHandler(tls.get());
+      var peer = (InetSocketAddress) channel.remoteAddress();
+      handler
+          .handshakeFuture()
+          .addListener(
+              done -> {
+                // A caller that stays silent, such as a check of the port, has not failed.
+                if (done.cause() instanceof SSLException cause
+                    && !(cause instanceof SslHandshakeTimeoutException)) {
+                  policy.handshakeFailed(peer.getHostString(), cause);
+                }
+              });
+      channel.pipeline().addFirst(handler);
     }
     connections.add(channel);
   }
 
   private void receive(HttpServerRequest request) {
     String length = request.getHeader("content-length");
-    if (length != null && Long.parseLong(length) > Connections.MOST_BODY_BYTES) {
-      send(request, TOO_LARGE, true);
+    String method = request.method().name();
+    long most = connections.mostBodyBytes(method);
+    Optional<WebReply> refusal =
+        policy.refusal(method, WebCall.withoutOrigin(targetOf(request)), request::getHeader);
+    if (refusal.isPresent() || (length != null && Long.parseLong(length) > most)) {
+      send(request, refusal.orElseGet(() -> tooLarge(most)), true);
       return;
     }
     Connection connection = connectionOf(request);
+    connection.expect(most, () -> send(request.handler(null).endHandler(null), LATE, true));
     request.exceptionHandler(failure -> refuse(request, failure));
     request.handler(
         part -> {
           if (!connection.append(part)) {
-            send(request.handler(null).endHandler(null), TOO_LARGE, true);
+            send(request.handler(null).endHandler(null), tooLarge(most), true);
           }
         });
     // The thread first reads on, and so notices a caller that has gone.
     request.endHandler(end -> thread.execute(() -> answer(request, connection)));
   }
 
+  private static WebReply tooLarge(long most) {
+    return WebReply.of(413, "The body may have at most " + most + " bytes.");
+  }
+
+  private static String targetOf(HttpServerRequest request) {
+    return new String(request.uri().getBytes(ISO_8859_1), UTF_8);
+  }
+
   private void answer(HttpServerRequest request, Connection connection) {
-    if (!SharedThread.channelOf(request).isActive()) {
+    // A request that was answered as late must have no effect.
+    if (!SharedThread.channelOf(request).isActive() || request.response().ended()) {
       return;
     }
-    String target = new String(request.uri().getBytes(ISO_8859_1), UTF_8);
+    String target = targetOf(request);
     long bytes = connection.held();
     var call =
         WebCall.of(request.method().name(), target, it -> header(request, it), connection.begin());
@@ -232,12 +293,17 @@ public final class WebServer implements AutoCloseable {
     send(request, WebReply.of(status, "The request is not valid: " + fault.getMessage()), true);
   }
 
-  private void send(HttpServerRequest request, WebReply reply, boolean ends) {
+  private void send(HttpServerRequest request, WebReply given, boolean ends) {
+    WebReply reply = policy.reword(request.method().name(), given);
     var response = request.response();
     if (!SharedThread.channelOf(request).isActive() || response.ended()) {
+      if (reply.body() instanceof Flow.Publisher<?> parts) {
+        parts.subscribe(
+            new StreamedReply(request)); // It cancels them, so they free what they hold.
+      }
       return;
     }
-    byte[] body;
+    byte[] body = {};
     try {
       String type = "application/octet-stream";
       if (reply.body() instanceof byte[] bytes) {
@@ -245,7 +311,7 @@ public final class WebServer implements AutoCloseable {
       } else if (reply.body() instanceof String text) {
         body = (text + "\n").getBytes(UTF_8);
         type = "text/plain; charset=UTF-8";
-      } else {
+      } else if (!(reply.body() instanceof Flow.Publisher)) {
         body = (WebJson.MAPPER.writeValueAsString(reply.body()) + "\n").getBytes(UTF_8);
         type = "application/json";
       }
@@ -256,13 +322,17 @@ public final class WebServer implements AutoCloseable {
       send(request, WebRoutes.failed(e), ends);
       return;
     }
-    if (ends) {
+    if (ends || reply.body() instanceof Flow.Publisher) {
       response.putHeader("connection", "close");
     }
     if (closing) {
       lateReplies.release();
     }
-    connectionOf(request).write(request, body, ends);
+    if (reply.body() instanceof Flow.Publisher<?> parts) {
+      parts.subscribe(new StreamedReply(request));
+    } else {
+      connectionOf(request).write(request, body, ends);
+    }
   }
 
   private static Connection connectionOf(HttpServerRequest request) {

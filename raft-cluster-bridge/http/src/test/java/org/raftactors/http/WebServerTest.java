@@ -15,9 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.SubmissionPublisher;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +36,15 @@ class WebServerTest {
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final CompletableFuture<WebReply> slowReply = new CompletableFuture<>();
+  private final SubmissionPublisher<byte[]> parts = new SubmissionPublisher<>(Runnable::run, 1);
   private final WebServer server =
-      new WebServer("127.0.0.1", 0, new WebRoutes().otherwise(this::answer), null, 32 << 20);
+      new WebServer(
+          "127.0.0.1",
+          0,
+          new WebRoutes().otherwise(this::answer),
+          null,
+          new WebPolicy() {},
+          32 << 20);
   private final Sockets callers = new Sockets(server.port());
 
   WebServerTest() throws IOException {}
@@ -46,6 +57,7 @@ class WebServerTest {
       case "never" -> new CompletableFuture<>();
       case "throws" -> throw new IllegalStateException("broken");
       case "bytes" -> completedFuture(WebReply.of(200, new byte[] {65}));
+      case "parts" -> completedFuture(WebReply.of(200, parts));
       case "busy" -> completedFuture(WebReply.of(503, "busy"));
       case "large" -> completedFuture(WebReply.of(200, "x".repeat(16 << 20)));
       case "json" -> completedFuture(WebReply.of(201, Map.of("a", 1)).withHeader("Location", "/b"));
@@ -83,6 +95,65 @@ class WebServerTest {
     assertThat(callers.ask("GET /bytes")).contains("octet-stream").endsWith("\r\n\r\nA");
   }
 
+  private Socket askForParts() throws IOException {
+    Socket socket = callers.send(head("GET /parts"));
+    assertThat(socket.getInputStream().read()).isEqualTo('H');
+    parts.submit(new byte[] {65});
+    return socket;
+  }
+
+  @Test
+  void streamedReply_endsWithTheLastChunk() throws IOException {
+    Socket socket = askForParts();
+    parts.submit(new byte[0]);
+    parts.submit(new byte[] {66});
+    parts.close();
+
+    assertThat(rest(socket)).endsWith("\r\n\r\n1\r\nA\r\n1\r\nB\r\n0\r\n\r\n");
+  }
+
+  @Test
+  void streamedReply_lacksTheLastChunk_ifItsPartsFail() throws IOException {
+    Socket socket = askForParts();
+    parts.closeExceptionally(new IOException("broken"));
+
+    assertThat(rest(socket)).contains("chunked").doesNotEndWith("0\r\n\r\n");
+  }
+
+  @Test
+  void streamedReply_isCancelled_whenItsCallerHasGone() throws IOException {
+    askForParts().close();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> !parts.hasSubscribers());
+  }
+
+  @Test
+  void policy_refusesBeforeTheBodyAndEndsALateOne() throws IOException {
+    var policy =
+        new WebPolicy() {
+          @Override
+          public Duration bodyTimeout() {
+            return Duration.ZERO;
+          }
+
+          @Override
+          public Optional<WebReply> refusal(
+              String method, String target, Function<String, @Nullable String> headers) {
+            return Optional.of(WebReply.of(401, target)).filter(any -> method.equals("PUT"));
+          }
+        };
+    var routes = new WebRoutes().otherwise(this::answer);
+    try (var strict = WebServer.open("127.0.0.1", 0, routes, null, policy);
+        var slow = new Sockets(strict.port())) {
+      Socket late = slow.send(head("POST /a", "Content-Length: 9") + "half");
+      assertThat(slow.ask("PUT http://a/b?c", "Content-Length: 9"))
+          .startsWith("HTTP/1.1 401")
+          .endsWith("\n/b?c\n");
+      assertThat(rest(late)).startsWith("HTTP/1.1 400").contains("did not arrive");
+    }
+    assertThat(calls).isEmpty();
+  }
+
   @Test
   void rejection_endsItsConnectionAndTheRequestsBehindIt() throws IOException {
     assertThat(rest(callers.send(head("GET /busy") + head("GET /next"))))
@@ -116,7 +187,9 @@ class WebServerTest {
     assertThat(callers.ask("GET /a", "B: " + "a".repeat(17_000))).startsWith("HTTP/1.1 431");
     assertThat(callers.ask("GET /a", "B: c\r\n".repeat(100) + "D: e")).startsWith("HTTP/1.1 431");
     assertThat(callers.ask("POST /a", "Content-Length: 9999999999")).startsWith("HTTP/1.1 413");
-    assertThat(rest(callers.send(chunked + chunks))).startsWith("HTTP/1.1 413").contains("1 MiB");
+    assertThat(rest(callers.send(chunked + chunks)))
+        .startsWith("HTTP/1.1 413")
+        .contains("1048576 bytes");
     assertThat(calls).isEmpty();
 
     String largest = post("/a", 1 << 20).replace("Host:", "Expect: 100-continue\r\nHost:");

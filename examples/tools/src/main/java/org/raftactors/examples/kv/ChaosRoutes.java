@@ -19,10 +19,6 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
-import org.apache.pekko.http.javadsl.server.PathMatchers;
-import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +39,9 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.cluster.WebReply;
 import org.raftactors.core.TransferOutcome;
+import org.raftactors.http.WebCall;
 
 /**
  * Lets {@code chaos} call what the service has no routes for: sessions, batches, tickets, timers,
@@ -51,9 +49,9 @@ import org.raftactors.core.TransferOutcome;
  * its arguments in JSON, and each command an addition. An outcome is an object with one field:
  * {@code result}, {@code rejected} or {@code unknown}.
  */
-final class ChaosRoutes extends AllDirectives {
+final class ChaosRoutes {
 
-  /** Longer than most faults, and shorter than the server waits. */
+  /** Longer than most faults, and shorter than the caller waits. */
   private static final Duration DEADLINE = Duration.ofSeconds(25);
 
   /** A bulk load that would rather wait than be refused as overload names a long deadline. */
@@ -73,9 +71,8 @@ final class ChaosRoutes extends AllDirectives {
   private final RaftStreams<KvCommand> streams;
   private final Map<String, ChaosFlood> floods = new ConcurrentHashMap<>();
 
-  ChaosRoutes(
-      ActorSystem<?> system, RaftNode node, RaftClient<KvCommand, KvQuery, KvResult> client) {
-    this.node = node;
+  ChaosRoutes(ActorSystem<?> system, RaftClient<KvCommand, KvQuery, KvResult> client) {
+    this.node = RaftNode.get(system);
     this.system = system;
     this.client = client;
     this.session = client.renewingSession();
@@ -83,16 +80,9 @@ final class ChaosRoutes extends AllDirectives {
     this.streams = node.streams(KvMachines.application(system));
   }
 
-  Route create() {
-    return path(
-        PathMatchers.segment("chaos").slash(PathMatchers.segment()),
-        name -> post(() -> extractStrictEntity(DEADLINE, body -> answer(name, body.getData()))));
-  }
-
-  private Route answer(String name, ByteString body) {
-    return completeWithFuture(
-        call(name, JsonBody.parse(body, ARGUMENTS))
-            .thenApply(json -> Answers.json(StatusCodes.OK, json)));
+  CompletionStage<WebReply> answer(WebCall request) {
+    JsonNode arguments = JsonBody.parse(ByteString.fromArrayUnsafe(request.body()), ARGUMENTS);
+    return call(request.path("name"), arguments).thenApply(json -> Answers.json(200, json));
   }
 
   private CompletionStage<JsonNode> call(String name, JsonNode arguments) {

@@ -18,11 +18,15 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The admin token of a server for operators that has no file of tokens. The server writes it to
@@ -42,6 +46,9 @@ public final class LocalToken {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
   private static final String USER = System.getProperty("user.name");
+
+  /** Systems delete old files in {@code /tmp}, some of them after three days. */
+  private static final Duration REWRITE = Duration.ofMinutes(10);
 
   private final Path file;
   private final String token;
@@ -105,6 +112,31 @@ public final class LocalToken {
     } finally {
       Files.deleteIfExists(draft);
     }
+  }
+
+  /**
+   * Publishes the token until it is withdrawn or the actor system ends. A failure does not stop the
+   * node, because any user of the machine could cause it.
+   */
+  public void keepPublished(ActorSystem<?> system) {
+    Runnable write =
+        () -> {
+          try {
+            publish();
+          } catch (IOException e) {
+            LoggerFactory.getLogger(LocalToken.class)
+                .error(
+                    "The server for operators cannot write its admin token to {} ({}), so nobody"
+                        + " can use it. Correct that, or name a file of tokens in {}.",
+                    file,
+                    e.toString(),
+                    TokenGuard.SETTING);
+          }
+        };
+    write.run();
+    system.classicSystem().registerOnTermination(this::withdraw);
+    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    system.scheduler().scheduleWithFixedDelay(REWRITE, REWRITE, write, blocking);
   }
 
   /** Deletes the file for good, unless it is that of a later server at the same port. */

@@ -72,16 +72,23 @@ public final class TokenGuard {
    * Makes the guard of a server for operators that has no file of tokens.
    *
    * @param system with the configuration
+   * @param rule decides which requests need the token
    * @param local the only token, which has the role admin
    */
   @InternalApi
-  public TokenGuard(ActorSystem<?> system, LocalToken local) {
+  public TokenGuard(ActorSystem<?> system, Rule rule, LocalToken local) {
     this(
         system,
-        Access::ofAdminRoutes,
+        rule,
         "admin " + local.secret(),
         ": the node's user can read one in %s, and other callers need a file of tokens in %s"
             .formatted(local.file(), SETTING));
+  }
+
+  /** Makes such a guard with the rule for the routes of operators. */
+  @InternalApi
+  public TokenGuard(ActorSystem<?> system, LocalToken local) {
+    this(system, Access::ofAdminRoutes, local);
   }
 
   private TokenGuard(ActorSystem<?> system, Rule rule, String ownLine, String ownRemedy) {

@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.raftactors.admin.auth.TokenGuard;
 import org.raftactors.cluster.RaftNode;
 
 /** The routes of {@link AdminRoutes}, for a server of this project that checks the callers. */
@@ -23,6 +24,11 @@ public final class UnguardedRoutes {
         new PointRoutes(system).create(),
         new PurgeRoutes(RaftNode.get(system)).create(),
         new PartitionRoutes(RaftNode.get(system)).create());
+  }
+
+  /** {@return routes behind a guard, whose answers have only what the caller's role may see} */
+  public static Route behind(TokenGuard guard, Route routes) {
+    return Withholding.guard(guard, routes);
   }
 
   /** {@return the route of {@link AdminRoutes#metrics}} */
