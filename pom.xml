@@ -57,7 +57,7 @@
     <!-- Leaves out two lines for each test class. Failures and each module's closing counts are always printed. -->
     <surefire.quiet>true</surefire.quiet>
 
-    <!-- The folders in "target" for the classes. The profile "unchecked" and examples/bin/run-test have their own. -->
+    <!-- The folders in "target" for the classes. The profile "unchecked" and .ci/run-test have their own. -->
     <classes.folder>classes</classes.folder>
     <test.classes.folder>test-classes</test.classes.folder>
 

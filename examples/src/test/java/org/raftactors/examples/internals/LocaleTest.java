@@ -71,7 +71,7 @@ class LocaleTest {
   @Test
   void scripts_runNoProgramByTheLocale() throws IOException {
     List<String> found = new ArrayList<>();
-    for (String folder : List.of("bin", "deploy", "kubernetes")) {
+    for (String folder : List.of("bin", "tools/bin", "deploy", "kubernetes")) {
       for (Path script : files(ROOT.resolve("examples").resolve(folder), ".*/([^./]+|.*\\.sh)")) {
         Files.readAllLines(script).stream()
             .filter(line -> !line.strip().startsWith("#") && LOCAL_PROGRAM.matcher(line).find())

@@ -271,9 +271,7 @@ class FuzzedRequestsTest {
     assertThat(text).as(what).startsWith("HTTP/1.");
     int status = Integer.parseInt(text.substring(9, 12));
     String body = text.substring(end + 4);
-    assertThat(status == 200 || status / 100 == 4)
-        .as(what + "\n" + text)
-        .isTrue();
+    assertThat(status == 200 || status / 100 == 4).as(what + "\n" + text).isTrue();
     if (status != 200 && !head) {
       assertThat(text.substring(0, end)).as(what).contains("content-type: application/json");
       JsonNode json = JSON.readTree(body.getBytes(ISO_8859_1));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public final class SharedClasses {
 
   /** Tests run in the folder of their module, which is {@code examples} or its {@code tools}. */
-  private static final Path BIN = Path.of(Files.isDirectory(Path.of("bin")) ? "bin" : "../bin");
+  private static final Path BIN = Path.of(Files.exists(Path.of("bin/kv-node")) ? "bin" : "../bin");
 
   private SharedClasses() {}
 

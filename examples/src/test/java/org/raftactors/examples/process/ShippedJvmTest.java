@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ShippedJvmTest {
 
+  private static final Path TOOLS = Path.of("tools", "bin");
+
   @TempDir Path image;
 
   @Test
@@ -72,13 +74,13 @@ class ShippedJvmTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "kv-node",
-        "chaos-node",
-        "chaos-billing-node",
-        "chaos-journal-node",
-        "chaos-wallet-node",
-        "chaos-warehouse-node",
-        "benchmark"
+        "bin/kv-node",
+        "tools/bin/chaos-node",
+        "tools/bin/chaos-billing-node",
+        "tools/bin/chaos-journal-node",
+        "tools/bin/chaos-wallet-node",
+        "tools/bin/chaos-warehouse-node",
+        "tools/bin/benchmark"
       })
   void script_passesBothFiles_withinTheImage(String script) throws Exception {
     String printed = run(script, Map.of("JAVA_OPTS", "-Xmx2g", "MALLOC_ARENA_MAX", ""));
@@ -89,12 +91,13 @@ class ShippedJvmTest {
 
   @Test
   void script_keepsAVariableOfItsCaller() throws Exception {
-    assertThat(run("kv-node", Map.of("MALLOC_ARENA_MAX", "8"))).contains("MALLOC_ARENA_MAX=8");
+    assertThat(run("bin/kv-node", Map.of("MALLOC_ARENA_MAX", "8"))).contains("MALLOC_ARENA_MAX=8");
   }
 
   @Test
   void scriptsAndUnit_haveNoCopyOfAnOption() throws IOException {
-    for (Path folder : List.of(Path.of("bin"), Path.of("kubernetes"), DEPLOY.resolve("systemd"))) {
+    for (Path folder :
+        List.of(Path.of("bin"), TOOLS, Path.of("kubernetes"), DEPLOY.resolve("systemd"))) {
       for (Path file : filesIn(folder, "")) {
         assertThat(file)
             .content(UTF_8)
@@ -128,6 +131,7 @@ class ShippedJvmTest {
       Files.createDirectories(examples.resolve(jar).getParent());
       Files.createFile(examples.resolve(jar));
     }
+    copy(TOOLS, examples.resolve(TOOLS));
     Path java = Files.createDirectory(image.resolve("bin")).resolve("java");
     Files.writeString(
         java,
@@ -141,8 +145,7 @@ class ShippedJvmTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
     Map<String, String> environment = new HashMap<>(variables);
     environment.put("JAVA_HOME", image.toString());
-    return Programs.run(environment, examples.resolve("bin/" + script).toString(), "a", "b")
-        .output();
+    return Programs.run(environment, examples.resolve(script).toString(), "a", "b").output();
   }
 
   private void copyAsTheDockerfileDoes() throws IOException {
@@ -151,12 +154,19 @@ class ShippedJvmTest {
         List<String> words = List.of(line.split(" ", -1));
         Path target = Files.createDirectories(Path.of(image + words.get(words.size() - 1)));
         for (String source : words.subList(1, words.size() - 1)) {
-          for (Path file : filesIn(Path.of("..", source), "")) {
-            Files.copy(
-                file, target.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
-          }
+          copy(Path.of("..", source), target);
         }
       }
+    }
+  }
+
+  /** Copies a file, or the content of a folder, into a folder. */
+  private static void copy(Path source, Path folder) throws IOException {
+    for (Path file : filesIn(source, "")) {
+      Path copy =
+          folder.resolve(file.equals(source) ? file.getFileName() : source.relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
     }
   }
 

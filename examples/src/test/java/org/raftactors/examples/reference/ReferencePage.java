@@ -60,7 +60,7 @@ public final class ReferencePage {
   }
 
   private static String command(Class<?> test) {
-    return "examples/bin/run-test %s -D%s=true".formatted(test.getSimpleName(), UPDATE);
+    return ".ci/run-test %s -D%s=true".formatted(test.getSimpleName(), UPDATE);
   }
 
   private static void compare(Path file, Class<?> test, String expected) throws IOException {

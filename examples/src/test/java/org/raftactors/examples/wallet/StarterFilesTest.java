@@ -23,7 +23,7 @@ class StarterFilesTest {
   @Test
   void jvmOptions_areTheRequiredAndTheRecommendedOptions() throws IOException {
     List<String> expected = new ArrayList<>(optionsIn("deploy/jvm.options"));
-    expected.addAll(optionsIn("bin/node-options.sh"));
+    expected.addAll(optionsIn("bin/lib/node-options.sh"));
     expected.remove("-XX:+UseTransparentHugePages"); // Only a JVM on Linux starts with it.
     expected.remove("-Xmx1g"); // It would override the share that a container gives the heap.
 
@@ -40,8 +40,8 @@ class StarterFilesTest {
   void environment_isRead_asWindowsSavesIt(boolean hasComments, @TempDir Path project)
       throws Exception {
     Path deploy = Files.createDirectories(project.resolve("examples/deploy"));
-    Path script = Files.createDirectory(deploy.resolveSibling("bin")).resolve("common.sh");
-    Files.copy(Path.of("bin/common.sh"), script);
+    Path script = Files.createDirectories(deploy.resolveSibling("bin/lib")).resolve("common.sh");
+    Files.copy(Path.of("bin/lib/common.sh"), script);
     Files.copy(Path.of("deploy/jvm.options"), deploy.resolve("jvm.options"));
     String text = Files.readString(Path.of("wallet/jvm.env"));
     String saved = hasComments ? text : text.replaceAll("#.*\n", "").strip().replace("2", "\"2\" ");
@@ -53,7 +53,7 @@ class StarterFilesTest {
             .orElseThrow();
 
     assertThat(text).contains(taught);
-    for (String line : List.of(taught, ". ../bin/common.sh; use_required_environment")) {
+    for (String line : List.of(taught, ". ../bin/lib/common.sh; use_required_environment")) {
       String all = "unset MALLOC_ARENA_MAX; cd \"$0\"; " + line + "; printenv MALLOC_ARENA_MAX";
       assertThat(Programs.run("bash", "-c", all, deploy.toString()).output()).isEqualTo("2\n");
     }

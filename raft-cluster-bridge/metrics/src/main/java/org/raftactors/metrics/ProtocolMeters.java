@@ -24,8 +24,8 @@ import org.raftactors.monitoring.Monitor;
  *   <li>Add a line {@code count(name, description, counter)} to {@code ProtocolMeters} in {@code
  *       raft-cluster-bridge/metrics}. The name {@code raft.lease.reads} becomes {@code
  *       raft_lease_reads_total}. The description has no full stop at its end.
- *   <li>Run {@code examples/bin/run-test MetricsPageTest -Dreference.update=true}, which adds the
- *       metric to the manual. That test's {@code SECTIONS} choose the table by the metric's name.
+ *   <li>Run {@code .ci/run-test MetricsPageTest -Dreference.update=true}, which adds the metric to
+ *       the manual. That test's {@code SECTIONS} choose the table by the metric's name.
  *   <li>Test the count with {@code Monitor.get(system).total(...)}, as {@code ReadLevelsTest} does.
  * </ol>
  *

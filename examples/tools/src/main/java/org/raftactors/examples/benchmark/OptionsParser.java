@@ -279,7 +279,7 @@ final class OptionsParser {
     addNodeOptions();
   }
 
-  /** The script names the JVM options of bin/node-options.sh. Those of the command line win. */
+  /** The script names the JVM options of bin/lib/node-options.sh. Those of the command line win. */
   private void addNodeOptions() {
     boolean hasCollector = jvm.stream().anyMatch(OptionsParser::isCollector);
     jvm.addAll(

@@ -89,7 +89,9 @@ final class ServerProcess {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** The options of this process for tiers of compilation, such as those of bin/java-options. */
+  /**
+   * The options of this process for tiers of compilation, such as those of bin/lib/java-options.
+   */
   private static List<String> compilation() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> option.startsWith("-XX:Tier"))

@@ -101,8 +101,8 @@ record ServiceOptions(
   }
 
   private static Path ownCheckout() {
-    Path bin = Path.of(System.getProperty("benchmark.bin", "examples/bin")).toAbsolutePath();
-    return bin.resolve("../..").normalize();
+    Path bin = Path.of(System.getProperty("benchmark.bin", "examples/tools/bin")).toAbsolutePath();
+    return bin.resolve("../../..").normalize();
   }
 
   /** Returns what the script has installed for {@code --beside-restate}. */
@@ -111,8 +111,8 @@ record ServiceOptions(
     String java = System.getProperty("benchmark.restate-java");
     if (folder == null || java == null) {
       throw new IllegalStateException(
-          "--beside-restate must be given without a value to examples/bin/benchmark, which installs"
-              + " Restate");
+          "--beside-restate must be given without a value to examples/tools/bin/benchmark, which"
+              + " installs Restate");
     }
     Path wallet = ownCheckout().resolve("examples/tools/restate/Wallet.java");
     return new RestateService.Installation(Path.of(folder), Path.of(java), wallet);

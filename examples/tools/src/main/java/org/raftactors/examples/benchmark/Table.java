@@ -176,7 +176,8 @@ final class Table {
   private boolean etcd() throws Exception {
     ProcessBuilder script =
         new ProcessBuilder(
-            Path.of(System.getProperty("benchmark.bin", "examples/bin"), "beside-etcd").toString(),
+            Path.of(System.getProperty("benchmark.bin", "examples/tools/bin"), "beside-etcd")
+                .toString(),
             "--connections",
             windows(table.of("etcd"), ""),
             "--warm",

@@ -168,7 +168,7 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
             settings,
             arguments,
             root.resolve(id + ".log"));
-    Path classes = ClassArchive.of(options.script());
+    Path classes = ClassArchive.of(options.script().resolveSibling("../../bin/kv-node"));
     boolean needsSecondCompiler =
         switch (options.workload()) {
           case KV, JOURNAL, BILLING -> options.seconds() > LONG_RUN_SECONDS;

@@ -29,7 +29,7 @@ final class SmallBenchmark {
     if (!arguments.contains("--class-archive")) {
       arguments.addAll(List.of(SharedClasses.options().split(" ")));
     }
-    arguments.add(0, Path.of("..", "bin", "benchmark").toString());
+    arguments.add(0, Path.of("bin", "benchmark").toString());
     Path out = output.resolve("out");
     Path err = output.resolve("err");
     ProcessBuilder builder =

@@ -16,7 +16,7 @@ class BillingChaosIT {
     String arguments =
         "--workload billing --seconds 60 --entities 280 --rate 4 --seed 7 --patience 300";
     Chaos.Result result =
-        Chaos.run(ChaosOptions.parse(Path.of("..", "bin", "chaos-node"), arguments.split(" ")));
+        Chaos.run(ChaosOptions.parse(Path.of("bin", "chaos-node"), arguments.split(" ")));
     System.err.println(result.line());
     assertThat(result.findings()).as(result.line().toString()).isEmpty();
     assertThat(result.line().get("renewals").asInt()).isPositive();

@@ -22,7 +22,7 @@ class ChaosIT {
 
     ChaosOptions options =
         ChaosOptions.parse(
-            Path.of("..", "bin", "chaos-node"),
+            Path.of("bin", "chaos-node"),
             "--nodes",
             "3",
             "--seconds",

@@ -17,7 +17,7 @@ class JournalChaosIT {
         "--workload journal --seconds 40 --entities 300 --rate 15 --faults kill,narrow,reshape"
             + " --seed 7 --patience 300";
     Chaos.Result result =
-        Chaos.run(ChaosOptions.parse(Path.of("..", "bin", "chaos-node"), arguments.split(" ")));
+        Chaos.run(ChaosOptions.parse(Path.of("bin", "chaos-node"), arguments.split(" ")));
     assertThat(result.findings()).as(result.line().toString()).isEmpty();
     assertThat(result.status()).isZero();
   }

@@ -17,7 +17,7 @@ class WalletChaosIT {
     String arguments =
         "--workload wallet --seconds 30 --entities 200 --rate 50 --seed 7 --patience 300";
     Chaos.Result result =
-        Chaos.run(ChaosOptions.parse(Path.of("..", "bin", "chaos-node"), arguments.split(" ")));
+        Chaos.run(ChaosOptions.parse(Path.of("bin", "chaos-node"), arguments.split(" ")));
     assertThat(result.findings()).as(result.line().toString()).isEmpty();
     assertThat(result.line().get("builds").asInt()).isEqualTo(2);
     assertThat(result.line().get("kills").asInt()).isEqualTo(1);

@@ -28,7 +28,8 @@ import org.raftactors.journal.admin.JournalTool;
  */
 class CommandsPageTest {
 
-  private static final Path BIN = ReferencePage.project().resolve("examples/bin");
+  private static final String BIN = "examples/bin/";
+  private static final String TOOLS = "examples/tools/bin/";
   private static final String[] HELP = {"--help"};
   private static final Pattern CODE =
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*|\\b[A-Z]+(_[A-Z]+)+|\\bhttps?://\\S*[^\\s.,]");
@@ -64,7 +65,7 @@ class CommandsPageTest {
 
       ## Scripts of the examples
 
-      These scripts are in `examples/bin`. Their help also gives their exit statuses.
+      These scripts are in `examples/bin`, which also has their shared parts in `lib`. Their help also gives their exit statuses.
 
       | Script | Use it to |
       |---|---|
@@ -76,13 +77,17 @@ class CommandsPageTest {
       | `kv-admin` | run `raft-admin` for that service |
       | `shop` | start three processes of a shop that uses Pekko Persistence |
       | `demo` | watch three nodes in one process replace their leader |
+
+      These scripts are in `examples/tools/bin`.
+
+      | Script | Use it to |
+      |---|---|
       | `benchmark` | measure speed on your machine |
       | `beside-etcd` | compare the service's speed with that of etcd |
       | `chaos` | test real nodes under faults |
       | `chaos-node`, `chaos-billing-node`, `chaos-journal-node`, `chaos-warehouse-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
-      | `run-test` | run one test of the project |
 
-      `wallet`, `billing`, `kv-cluster`, `shop`, `demo` and `run-test` build the project if necessary. The other scripts need a finished build, and end with status 1
+      `wallet`, `billing`, `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
       if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
       """;
@@ -125,18 +130,21 @@ class CommandsPageTest {
 
   @Test
   void everyScript_isListedAndExplainsItsOptions() throws Throwable {
-    for (String name :
-        List.of("wallet", "billing", "kv-cluster", "shop", "demo", "beside-etcd", "run-test")) {
-      assertExplained(script(name));
+    for (String name : List.of("wallet", "billing", "kv-cluster", "shop", "demo")) {
+      assertExplained(script(BIN + name));
     }
-    assertExplained(script("shop", "bench"));
+    assertExplained(script(TOOLS + "beside-etcd"));
+    assertExplained(script(".ci/run-test"));
+    assertExplained(script(BIN + "shop", "bench"));
     assertExplained(printed(() -> KvNode.main(HELP)));
     assertExplained(printed(KvHelp::kv));
     assertExplained(printed(() -> Benchmark.main(HELP)));
     assertExplained(printed(() -> Chaos.main(HELP)));
-    try (Stream<Path> files = Files.list(BIN)) {
-      assertThat(files.filter(Files::isExecutable))
-          .allSatisfy(file -> assertThat(EXAMPLES).contains("`" + file.getFileName() + "`"));
+    for (String folder : List.of(BIN, TOOLS)) {
+      try (Stream<Path> files = Files.list(ReferencePage.project().resolve(folder))) {
+        assertThat(files.filter(Files::isRegularFile))
+            .allSatisfy(file -> assertThat(EXAMPLES).contains("`" + file.getFileName() + "`"));
+      }
     }
   }
 
@@ -213,7 +221,7 @@ class CommandsPageTest {
   }
 
   private static String script(String name, String... command) throws Exception {
-    List<String> line = new ArrayList<>(List.of(BIN.resolve(name).toString()));
+    List<String> line = new ArrayList<>(List.of(ReferencePage.project().resolve(name).toString()));
     line.addAll(List.of(command));
     line.add("--help");
     Programs.Result help = Programs.run(line.toArray(String[]::new));

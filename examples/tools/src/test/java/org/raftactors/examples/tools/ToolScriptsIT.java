@@ -17,7 +17,7 @@ class ToolScriptsIT {
   @CsvSource({"benchmark, benchmark, 2", "chaos, chaos, 64", "chaos-node, kv-node, 2"})
   void script_showsHelpAndRefusesABadLine(String script, String program, int refused)
       throws Exception {
-    String path = Path.of("..", "bin", script).toString();
+    String path = Path.of("bin", script).toString();
     Programs.Result help = Programs.run(path, "--help");
     assertThat(help.status()).as(help.output()).isZero();
     assertThat(help.output()).startsWith("Usage: " + program);

@@ -1,6 +1,6 @@
 # What wallet and billing share: their options, and the settings of a node; not a program of its own.
 # The script defines the function "usage", and then reads this file with its own arguments.
-. "$bin/three-nodes.sh"
+. "$bin/lib/three-nodes.sh"
 
 service="$(basename "$(readlink -f "$0")")"
 data="$project/data/$service"

@@ -1,8 +1,9 @@
-# Shared by the scripts of this folder; not a program of its own.
+# Shared by the scripts of examples/bin and examples/tools/bin; not a program of its own.
 
 # The programs' folder and the project's, wherever the caller stands.
-bin="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)"
+bin="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
 project="$(cd "$bin/../.." && pwd)"
+tools_bin="$project/examples/tools/bin"
 # The module with the programs, the modules that they are built from, and further options for Maven.
 own_module=examples
 target="$project/$own_module/target"
@@ -10,7 +11,7 @@ modules=(raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-b
 build_options=()
 builder=kv-cluster # the script that builds them
 more_jars=
-options_file="$bin/java-options"
+options_file="$bin/lib/java-options"
 java_found=
 # The JVM options that every node needs, as a list of words.
 required_options="$(grep '^-' "$project/examples/deploy/jvm.options" | tr -s '\r\n' ' ')"
