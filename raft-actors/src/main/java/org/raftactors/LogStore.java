@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.internal.actor.log.JournalWriter;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.PluginDeletion;
 
 /**
@@ -178,7 +179,7 @@ public interface LogStore {
         .end()
         .thenComposeAsync(
             last -> delete(system, settings, persistenceId, last - 1, Long.MAX_VALUE),
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   /**

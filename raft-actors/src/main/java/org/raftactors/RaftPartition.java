@@ -9,7 +9,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
@@ -19,6 +18,8 @@ import org.raftactors.internal.actor.StorageDiscard;
 import org.raftactors.internal.actor.UndeliveredRequests;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
+import org.raftactors.internal.support.pekko.Mailboxes;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
@@ -39,6 +40,11 @@ import org.raftactors.snapshot.Snapshots;
  * {@link ReplicaLookup}. {@code RocksDbLogs} supplies the settings and the {@link LogStore} for the
  * RocksDB plugin. Call {@link #refuseUndelivered} before the first replica starts. {@link Command}
  * lists the messages.
+ *
+ * <p>A replica runs on the dispatcher on which you spawn it, because all its messages arrive there.
+ * If your application may block its default dispatcher, spawn the replica on {@code
+ * raft-actors.dispatcher}. A bounded mailbox can cost it requests and messages of its peers, but
+ * never a message between its own parts.
  *
  * <p>Only the leader accepts proposals. Another replica rejects them with {@link
  * RejectReason#NOT_LEADER}, and names the leader if it knows the leader. If it names none, wait for
@@ -120,9 +126,11 @@ public final class RaftPartition {
     return Behaviors.setup(
         context -> {
           ReplicaEnvironment environment = ReplicaEnvironment.of(context.getSystem()).with(lookup);
-          return PartitionParent.create(
-              new ReplicaBlueprint<>(settings, spec, codecs, factory, logStore, environment),
-              peers);
+          Behavior<Command> parent =
+              PartitionParent.create(
+                  new ReplicaBlueprint<>(settings, spec, codecs, factory, logStore, environment),
+                  peers);
+          return Mailboxes.isUnbounded(context) ? parent : OwnActors.inChild(Command.class, parent);
         });
   }
 
@@ -188,7 +196,7 @@ public final class RaftPartition {
    * @param settings of its partitions
    */
   public static void refuseUndelivered(ActorSystem<?> system, PartitionSettings settings) {
-    system.systemActorOf(UndeliveredRequests.create(settings), "raft-undelivered", Props.empty());
+    system.systemActorOf(UndeliveredRequests.create(settings), "raft-undelivered", OwnActors.PROPS);
   }
 
   /**

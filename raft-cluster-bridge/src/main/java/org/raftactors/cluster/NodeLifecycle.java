@@ -21,7 +21,6 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
@@ -80,6 +79,7 @@ import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.RemotingGate;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.monitoring.LastingProblems;
@@ -189,7 +189,7 @@ final class NodeLifecycle {
     // Made here, since clients may be made later, even while the system stops.
     BatchReplies.get(system).tellRefusalsTo(state.lag()::refused);
     NodeRoutes.watch(
-        state, system.executionContext(), () -> clients().forEach(ClientEngine::mapChanged));
+        state, OwnActors.executor(system), () -> clients().forEach(ClientEngine::mapChanged));
     FactsActor.start(
         system,
         state,
@@ -431,8 +431,8 @@ final class NodeLifecycle {
       if (stopping) {
         throw new NodeStartException("node " + settings.self() + " was stopped while it started");
       }
-      actor = system.systemActorOf(NodeActor.create(setup), Addresses.NODE, Props.empty());
-      system.systemActorOf(MoveController.create(settings, polls), "raft-moves", Props.empty());
+      actor = system.systemActorOf(NodeActor.create(setup), Addresses.NODE, OwnActors.PROPS);
+      system.systemActorOf(MoveController.create(settings, polls), "raft-moves", OwnActors.PROPS);
       balancing.start(system, state, addresses, opened);
       backups.lend();
     }
@@ -509,7 +509,7 @@ final class NodeLifecycle {
 
   private void registerShutdown() {
     var unused =
-        state.leaving().thenRunAsync(this::handOverWhileLeaving, system.executionContext());
+        state.leaving().thenRunAsync(this::handOverWhileLeaving, OwnActors.executor(system));
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(), "raft-hand-over", this::handOver);

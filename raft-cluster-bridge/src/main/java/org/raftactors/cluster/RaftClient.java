@@ -95,7 +95,7 @@ import org.raftactors.codec.ValueCheck;
  * ({@code RESULT_LOST}), and a query is rejected as too large. Only {@code max-in-flight} bounds
  * the results that have reached this process and not yet their callers.
  *
- * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block. They
+ * <p>Callbacks on the stages run on {@code raft-actors.client-dispatcher} and must not block. They
  * get the MDC of the calling thread, and with {@link RaftTracing} also its trace.
  *
  * @param <C> commands

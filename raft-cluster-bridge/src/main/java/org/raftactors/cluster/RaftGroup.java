@@ -17,6 +17,7 @@ import org.raftactors.cluster.internal.client.group.GroupSize;
 import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.security.Security;
@@ -172,7 +173,7 @@ public final class RaftGroup<C, Q, R> {
               system
                   .scheduler()
                   .scheduleOnce(
-                      TIME_TO_MEET, directory::reportMissingReplicas, system.executionContext());
+                      TIME_TO_MEET, directory::reportMissingReplicas, OwnActors.executor(system));
               return RaftPartition.create(
                   settings,
                   spec,
@@ -181,7 +182,7 @@ public final class RaftGroup<C, Q, R> {
                   logStore,
                   directory.lookup());
             });
-    return directory.numbers().alone(self, replica);
+    return OwnActors.inChild(RaftPartition.Command.class, directory.numbers().alone(self, replica));
   }
 
   /** {@return a reference that takes {@link RaftRequest}s, and follows the leader} */

@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.LeaderWork;
@@ -30,6 +29,7 @@ import org.raftactors.cluster.internal.operations.status.LeaderWait;
 import org.raftactors.cluster.internal.runtime.state.MapListeners;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 
@@ -192,7 +192,7 @@ public final class RaftLeaders {
         system.systemActorOf(
             owner(name, application, work, stopped),
             "raft-work-" + registrations.incrementAndGet(),
-            Props.empty());
+            OwnActors.PROPS);
     return () -> {
       owner.tell(Done.getInstance());
       return Stops.bounded(ProcessEnvironment.of(system), stopped, () -> "the work '" + name + "'");
@@ -239,7 +239,8 @@ public final class RaftLeaders {
                 this::isGone,
                 longestDrain,
                 work),
-            name);
+            name,
+            OwnActors.CHILD);
     maps.follow(
         context.getExecutionContext(),
         map -> PartitionViews.reshaped(known.getAndSet(map), map).forEach(workers::tell),

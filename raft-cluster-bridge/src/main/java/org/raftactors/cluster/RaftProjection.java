@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
@@ -28,6 +27,7 @@ import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.cluster.internal.client.projection.Runner;
 import org.raftactors.cluster.internal.client.projection.Target;
 import org.raftactors.internal.commands.stream.FollowedCommand;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -522,7 +522,7 @@ public final class RaftProjection<C, Q, R, T> {
             ended);
     ProcessEnvironment process = ProcessEnvironment.of(system);
     String actor = "raft-projection-" + name + "-" + process.nextNumber();
-    ActorRef<Runnable> runner = system.systemActorOf(Runner.create(setup), actor, Props.empty());
+    ActorRef<Runnable> runner = system.systemActorOf(Runner.create(setup), actor, OwnActors.PROPS);
     return new Running(process, name, runner, ended, trouble, isStopping);
   }
 

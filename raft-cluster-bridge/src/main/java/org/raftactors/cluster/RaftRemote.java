@@ -28,6 +28,7 @@ import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -342,6 +343,6 @@ public final class RaftRemote implements Extension {
    * @return completes with a sentence that gives the reason; never fails
    */
   public CompletionStage<String> whenReplaced() {
-    return cluster.replaced().thenApplyAsync(reason -> reason, system.executionContext());
+    return cluster.replaced().thenApplyAsync(reason -> reason, OwnActors.ofClients(system));
   }
 }

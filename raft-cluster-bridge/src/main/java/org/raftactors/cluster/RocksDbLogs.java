@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.LogStore;
@@ -15,6 +14,7 @@ import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.cluster.internal.support.storage.MissedEnd;
 import org.raftactors.cluster.internal.support.storage.RocksDbLogStore;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.settings.SettingNames;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
@@ -32,7 +32,7 @@ public final class RocksDbLogs {
         public Shared createExtension(ActorSystem<?> system) {
           String path = StorageSettings.storePath(system.settings().config());
           RocksDbStore store = NodeEnvironment.of(system).stores().store(system, path);
-          Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+          Executor blocking = OwnActors.blocking(system);
           // Journals of replicas that have not been spawned yet may lack their ends, too.
           MissedEnd missedEnd =
               new MissedEnd(() -> Set.copyOf(store.journals("")), blocking, blocking);

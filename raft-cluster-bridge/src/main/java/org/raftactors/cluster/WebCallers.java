@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
@@ -251,7 +252,7 @@ public final class WebCallers<C, Q, R> {
     var longest = request.header(TIMEOUT).map(all -> millis(all).dividedBy(4)).orElse(USUAL_WAIT);
     var unused = request.abandoned().thenRun(() -> turn.complete(false));
     ThreadContext caller = Tracing.get(client.system()).ofCaller();
-    Executor threads = client.system().executionContext();
+    Executor threads = OwnActors.ofClients(client.system());
     return process
         .completeOnTimeout(turn, false, longest)
         .thenComposeAsync(begin, task -> threads.execute(() -> caller.run(task)));

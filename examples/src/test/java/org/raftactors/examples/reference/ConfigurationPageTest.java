@@ -121,7 +121,7 @@ class ConfigurationPageTest {
           new Job(
               "Threads",
               "A *dispatcher* is a thread pool of Pekko.",
-              "node\\.(loops|dispatcher)|partition\\.state-machine-d|snapshots\\.(blocking-)?dispatcher|persistence\\.rocksdb\\.read-d"),
+              "(client-|blocking-)?dispatcher|node\\.(loops|dispatcher)|partition\\.state-machine-d|snapshots\\.(blocking-)?dispatcher|persistence\\.rocksdb\\.(read|callback)-d"),
           new Job(
               "Ending the process",
               "See [exit codes](limits.md#exit-codes-of-a-node).",
@@ -139,7 +139,7 @@ class ConfigurationPageTest {
           same on all nodes.\
           """,
           "pekko\\.(actor\\.serializ|serialization)|cbor-names|lazy-jackson"
-              + "|pekko\\.library-extensions|.*[.-]class$|node\\.journal-dispatcher"
+              + "|pekko\\.actor\\.deployment|mailbox|permits|pekko\\.library-extensions|.*[.-]class$|node\\.journal-dispatcher"
               + "|persistence\\.replicated\\.(permits|dispatcher)");
 
   /** Each name in braces becomes a link to that file. */

@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.support.pekko.Children;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.snapshot.TimerLimit;
 
 /**
@@ -27,7 +28,7 @@ record EndingHost(
   void watch() {
     long calls = progress.returnedCalls();
     Duration delay = TimerLimit.cut(Duration.ofNanos(patience));
-    system.scheduler().scheduleOnce(delay, () -> look(calls), system.executionContext());
+    system.scheduler().scheduleOnce(delay, () -> look(calls), OwnActors.executor(system));
   }
 
   private void look(long calls) {

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -212,7 +213,8 @@ public final class LeaderWorkers {
     ActorRef<Object> actor =
         context.spawn(
             WorkerGuard.around(work, leadership),
-            leadership.partition() + "-term-" + leadership.term());
+            leadership.partition() + "-term-" + leadership.term(),
+            Props.empty()); // The work is the application's, and gets its defaults.
     context.watch(actor);
     byActor.put(actor, worker);
     worker.actor = actor;

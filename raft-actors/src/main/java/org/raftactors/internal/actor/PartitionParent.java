@@ -13,7 +13,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -49,6 +48,7 @@ import org.raftactors.internal.actor.shared.RestartPolicy;
 import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
@@ -236,7 +236,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                         gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt),
                         machinePause)),
                 "replica",
-                DispatcherSelector.sameAsParent());
+                OwnActors.CHILD);
     getContext().watch(child);
     replica = child;
     lastSpawned = child;
@@ -251,9 +251,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
             .spawn(
                 AwaitedHost.create(),
                 "state-machine-" + ++hosts,
-                dispatcher.isEmpty()
-                    ? DispatcherSelector.sameAsParent()
-                    : DispatcherSelector.fromConfig(dispatcher));
+                dispatcher.isEmpty() ? OwnActors.CHILD : OwnActors.on(dispatcher));
     getContext().watch(spawned);
     return spawned;
   }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -17,6 +16,7 @@ import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.host.HostMessage;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotPolicy;
@@ -78,7 +78,7 @@ final class SnapshotChildren {
                     new Views(host),
                     context.getSelf())),
             "snapshot-taker",
-            DispatcherSelector.sameAsParent());
+            OwnActors.CHILD);
     host.tell(new HostMessage.Attach(taker, SnapshotPolicy.of(settings.snapshots())));
   }
 
@@ -162,7 +162,7 @@ final class SnapshotChildren {
                 nanos,
                 context.getSelf()),
             "snapshot-sender-" + sendersStarted,
-            DispatcherSelector.sameAsParent());
+            OwnActors.CHILD);
     senders.put(order.to(), new Sending(sender, order.term()));
     return true;
   }
@@ -202,7 +202,7 @@ final class SnapshotChildren {
                       nanos,
                       context.getSelf())),
               "snapshot-receiver",
-              DispatcherSelector.sameAsParent());
+              OwnActors.CHILD);
       receiver = known;
     }
     known.tell(message);

@@ -3,8 +3,8 @@ package org.raftactors.internal.actor;
 import java.time.Duration;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
@@ -37,8 +37,9 @@ public final class UndeliveredRequests {
         context -> {
           context
               .getSystem()
+              .classicSystem()
               .eventStream()
-              .tell(new EventStream.Subscribe<>(DeadLetter.class, context.getSelf()));
+              .subscribe(Adapter.toClassic(context.getSelf()), DeadLetter.class);
           return Behaviors.receiveMessage(
               letter -> {
                 if (letter.message() instanceof RaftPartition.Command message

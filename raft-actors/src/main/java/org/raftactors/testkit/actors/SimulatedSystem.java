@@ -84,6 +84,11 @@ public final class SimulatedSystem implements AutoCloseable {
         }
         read-journal.class = "org.raftactors.testkit.actors.SimulatedReadJournal$Provider"
       }
+      raft-actors {
+        dispatcher = "pekko.actor.default-dispatcher"
+        client-dispatcher = "pekko.actor.default-dispatcher"
+        blocking-dispatcher = "pekko.actor.default-blocking-io-dispatcher"
+      }
       raft-actors.partition {
         read-journal-plugin-id = "raft-actors-simulation.read-journal"
         snapshot-store = "org.raftactors.testkit.actors.SimulatedSnapshotFiles"

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -101,8 +101,9 @@ final class ClusterJoiner {
   private <E> void subscribe(Class<E> type, Function<E, NodeCommand> message) {
     context
         .getSystem()
+        .classicSystem()
         .eventStream()
-        .tell(new EventStream.Subscribe<>(type, context.messageAdapter(type, message)));
+        .subscribe(Adapter.toClassic(context.messageAdapter(type, message)), type);
   }
 
   private List<RosterNode> nodes() {

@@ -38,6 +38,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.cluster.internal.support.storage.PassingFailure;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -129,7 +130,8 @@ final class Entering {
                 events -> self.tell(new NodeCommand.RecordLoaded(events)),
                 () -> self.tell(new NodeCommand.RecordWritten()),
                 failure -> recordIsWrong = !PassingFailure.isIn(failure)),
-            "record");
+            "record",
+            OwnActors.CHILD);
     context.watch(record);
   }
 

@@ -10,11 +10,11 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.util.Timeout;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +63,7 @@ public final class LastWrites {
     try {
       marker =
           system.systemActorOf(
-              Behaviors.receiveMessage(done -> Behaviors.stopped()), MARKER, Props.empty());
+              Behaviors.receiveMessage(done -> Behaviors.stopped()), MARKER, OwnActors.PROPS);
     } catch (IllegalStateException terminating) {
       // A typed actor system also runs the phases when it terminates without waiting for them.
       return CompletableFuture.completedStage(Done.getInstance());
@@ -97,12 +97,16 @@ public final class LastWrites {
         .classicSystem()
         .actorSelection(other + "/system/" + MARKER)
         .resolveOne(Timeout.create(SILENCE))
-        .onComplete(found -> hasMarker.complete(found.isSuccess()), system.executionContext());
+        .onComplete(found -> hasMarker.complete(found.isSuccess()), OwnActors.executor(system));
     return hasMarker
         .thenCompose(
             found ->
                 found
-                    ? Patterns.after(PAUSE, system, () -> await(other, end))
+                    ? Patterns.after(
+                        PAUSE,
+                        system.classicSystem().scheduler(),
+                        OwnActors.executor(system),
+                        () -> await(other, end))
                     : CompletableFuture.completedStage(Done.getInstance()))
         .exceptionally(terminated -> Done.getInstance());
   }

@@ -42,6 +42,7 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.environment.StoreCleanup;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -139,7 +140,8 @@ final class RollbackGuard {
                     var unused = cleanup.deleteEventsTo(NotesActor.PERSISTENCE_ID, sequenceNr - 1);
                   }
                 }),
-            "notes");
+            "notes",
+            OwnActors.CHILD);
     context.watch(actor);
     return actor;
   }

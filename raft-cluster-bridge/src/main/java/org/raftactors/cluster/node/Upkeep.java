@@ -35,6 +35,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.formation.NameWatch;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -99,9 +100,13 @@ final class Upkeep {
     this.network = new NetworkUpkeep(context.getSystem(), setup.state());
     this.self = setup.settings().self();
     this.courier =
-        context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
+        context.spawn(
+            MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME, OwnActors.CHILD);
     setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
-    context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
+    context.spawn(
+        NameWatch.create(() -> setup.addresses().nodes(setup.state().map())),
+        "names",
+        OwnActors.CHILD);
   }
 
   void announceStop() {

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.impl.FanIn;
 import org.apache.pekko.stream.impl.io.TLSActor;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.PeerEngine;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,6 @@ public final class HandshakeDeadline {
             owner.tell(failure, system.deadLetters());
           }
         };
-    system.scheduler().scheduleOnce(timeout, check, system.dispatcher());
+    system.scheduler().scheduleOnce(timeout, check, OwnActors.executor(system));
   }
 }

@@ -13,6 +13,7 @@ import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.scaladsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.pekko.OwnActors;
 import scala.concurrent.Future;
 
 /**
@@ -51,7 +52,7 @@ public final class InboundFlow {
       system
           .scheduler()
           .scheduleWithFixedDelay(
-              REINSTALL_INTERVAL, REINSTALL_INTERVAL, guard, system.dispatcher());
+              REINSTALL_INTERVAL, REINSTALL_INTERVAL, guard, OwnActors.executor(system));
     }
   }
 

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SystemGuardian;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
  * Keeps the process alive when its actor system terminates without a coordinated shutdown. Pekko
@@ -39,7 +40,8 @@ public final class PlainTermination extends AbstractExtensionId<PlainTermination
         && shutdown.hasPath(EXIT_WHEN_DOWNED)
         && shutdown.getBoolean(EXIT_WHEN_DOWNED)
         && !system.isTerminating()) {
-      ActorRef hook = system.systemActorOf(Props.create(Hook.class), "raft-termination");
+      ActorRef hook =
+          system.systemActorOf(OwnActors.classic(Props.create(Hook.class)), "raft-termination");
       system.systemGuardian().tell(SystemGuardian.RegisterTerminationHook$.MODULE$, hook);
     }
     RemotingShutdownDeadline.installIfNeeded(system);

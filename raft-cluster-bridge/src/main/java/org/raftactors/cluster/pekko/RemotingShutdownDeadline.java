@@ -9,6 +9,7 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.actor.Terminated;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -42,7 +43,9 @@ public final class RemotingShutdownDeadline extends AbstractActor {
     String transport = system.settings().config().getString("pekko.remote.artery.transport");
     if (transport.equalsIgnoreCase("tls-tcp") && !system.isTerminating()) {
       system.systemActorOf(
-          Props.create(RemotingShutdownDeadline.class, () -> new RemotingShutdownDeadline(system)),
+          OwnActors.classic(
+              Props.create(
+                  RemotingShutdownDeadline.class, () -> new RemotingShutdownDeadline(system))),
           "raft-remoting-shutdown-deadline");
     }
   }

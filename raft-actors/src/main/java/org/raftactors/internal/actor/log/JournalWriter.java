@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -20,6 +19,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.raftactors.PartitionSettings;
 import org.raftactors.core.Effect;
 import org.raftactors.core.write.Written;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.PersistFailures;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -49,7 +49,7 @@ public final class JournalWriter {
     this.settings = settings;
     this.tags = tags;
     String name = "raft-append-" + ProcessEnvironment.of(system).nextNumber();
-    this.actor = system.systemActorOf(Behaviors.<Request>setup(Writer::new), name, Props.empty());
+    this.actor = system.systemActorOf(Behaviors.<Request>setup(Writer::new), name, OwnActors.PROPS);
   }
 
   /** Returns the sequence number at which the journal ended when it was opened. */

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StartProgress;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.monitoring.ThrottledLog;
@@ -299,7 +300,7 @@ public final class StartLimiter implements Extension {
           system
               .scheduler()
               .scheduleAtFixedRate(
-                  reportEvery, reportEvery, this::report, system.executionContext());
+                  reportEvery, reportEvery, this::report, OwnActors.executor(system));
     }
   }
 

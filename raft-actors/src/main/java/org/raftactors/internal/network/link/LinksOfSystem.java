@@ -7,13 +7,13 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
@@ -75,7 +75,7 @@ public final class LinksOfSystem implements Extension {
     if (tls == null) {
       Security.get(system).checkPlainText("replication links", settings.bindHost());
     }
-    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    Executor blocking = OwnActors.blocking(system);
     try {
       TcpLinks made =
           new TcpLinks(

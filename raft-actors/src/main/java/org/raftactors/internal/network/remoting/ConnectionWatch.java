@@ -20,7 +20,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.network.remoting.WatchedAddress.Lane;
 import org.raftactors.internal.support.pekko.ArterySockets;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.RemoteRefs;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.RemotingSockets;
@@ -129,7 +129,8 @@ public final class ConnectionWatch implements Extension {
     Behavior<Object> behavior =
         Behaviors.supervise(Behaviors.withTimers(this::watching))
             .onFailure(SupervisorStrategy.resume());
-    this.watcher = isOn ? system.systemActorOf(behavior, NAME, Props.empty()) : system.ignoreRef();
+    this.watcher =
+        isOn ? system.systemActorOf(behavior, NAME, OwnActors.PROPS) : system.ignoreRef();
   }
 
   private static Duration silenceIfShared(Config config) {

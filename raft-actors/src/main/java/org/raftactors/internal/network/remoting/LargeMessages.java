@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
@@ -33,6 +32,7 @@ import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.internal.support.pekko.DivertedRef;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.monitoring.LogText;
@@ -125,7 +125,7 @@ public final class LargeMessages implements Extension {
                 return Behaviors.same();
               }),
           RECEIVER,
-          Props.empty());
+          OwnActors.PROPS);
     }
   }
 
@@ -355,7 +355,7 @@ public final class LargeMessages implements Extension {
                   }
                   return CompletableFuture.completedFuture(receiver);
                 },
-                system.executionContext())
+                OwnActors.executor(system))
             .whenCompleteAsync(
                 (receiver, failure) -> {
                   leaving.add(-bytes);
@@ -367,7 +367,7 @@ public final class LargeMessages implements Extension {
                         failure.toString());
                   }
                 },
-                system.executionContext());
+                OwnActors.executor(system));
     return true;
   }
 
@@ -392,7 +392,7 @@ public final class LargeMessages implements Extension {
                 Adapter.toClassic(system).actorSelection(path), new Identify(RECEIVER), LOST_AFTER))
         .thenApplyAsync(
             identity -> ((ActorIdentity) identity).getActorRef().map(Adapter::toTyped),
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   private MessagePart sendAllButLast(
@@ -444,7 +444,7 @@ public final class LargeMessages implements Extension {
       system
           .scheduler()
           .scheduleOnce(
-              LOST_AFTER, () -> arriving.forgetIfStillAt(id, filled), system.executionContext());
+              LOST_AFTER, () -> arriving.forgetIfStillAt(id, filled), OwnActors.executor(system));
     }
     byte[] bytes = arriving.add(part);
     if (bytes == null) {

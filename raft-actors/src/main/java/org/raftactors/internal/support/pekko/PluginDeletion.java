@@ -67,7 +67,7 @@ public final class PluginDeletion {
     var unused =
         Stages.plain(Patterns.askWithReplyTo(plugin, message, settings.fetchTimeout()))
             .whenCompleteAsync(
-                (answer, failure) -> complete(result, answer, failure), system.executionContext());
+                (answer, failure) -> complete(result, answer, failure), OwnActors.executor(system));
     return result;
   }
 

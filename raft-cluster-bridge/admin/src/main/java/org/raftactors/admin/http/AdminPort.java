@@ -33,6 +33,7 @@ import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
  * The connections of the server for operators. Pekko's own binding limits neither the size nor the
@@ -182,6 +183,6 @@ final class AdminPort {
   }
 
   private Cancellable after(Duration delay, Runnable task) {
-    return system.scheduler().scheduleOnce(delay, task, system.executionContext());
+    return system.scheduler().scheduleOnce(delay, task, OwnActors.executor(system));
   }
 }

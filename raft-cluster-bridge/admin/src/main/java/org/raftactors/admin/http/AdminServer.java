@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -32,6 +31,7 @@ import org.raftactors.admin.server.PortCheck;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.node.OperatorServer;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
@@ -121,7 +121,7 @@ final class AdminServer implements OperatorServer {
         };
     write.run();
     system.classicSystem().registerOnTermination(local::withdraw);
-    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    var blocking = OwnActors.blocking(system);
     system.scheduler().scheduleWithFixedDelay(TOKEN_REWRITE, TOKEN_REWRITE, write, blocking);
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.pekko.Internals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +36,11 @@ public final class CallOrder {
 
   CallOrder(ActorSystem<?> system, JournalCluster cluster) {
     this.cluster = cluster;
-    this.entities = new Turns(1, system.executionContext());
-    this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION.get(), system.executionContext());
+    this.entities = new Turns(1, OwnActors.executor(system));
+    this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION.get(), OwnActors.executor(system));
     // One further recovery stands by, so that no turn to read stays unused.
-    this.firstReads = new Turns(RECOVERIES_OF_A_PARTITION.get() + 1, system.executionContext());
-    this.snapshots = new Turns(1, system.executionContext());
+    this.firstReads = new Turns(RECOVERIES_OF_A_PARTITION.get() + 1, OwnActors.executor(system));
+    this.snapshots = new Turns(1, OwnActors.executor(system));
     this.permits = RecoveryPermits.of(system);
   }
 

@@ -51,7 +51,7 @@ public record Connection(
         new CallOrder(system, cluster),
         new Bodies(system),
         JournalSetup.of(system));
-    HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);
+    HarmfulSettings.of(system.settings().config()).forEach(LOG::warn);
     Monitor.get(system).watchJournal(() -> counters().sample(order().waitingRecoveries()));
   }
 

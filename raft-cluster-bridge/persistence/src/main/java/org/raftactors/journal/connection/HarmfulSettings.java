@@ -9,7 +9,6 @@ import java.util.List;
 final class HarmfulSettings {
 
   private static final String JOURNAL = JournalSettings.PATH + ".journal.";
-  private static final String MAILBOX = "pekko.actor.deployment.\"/recoveryPermitter\".mailbox";
   private static final int MANY = 1_000_000;
   private static final String COUNTS_THE_WAIT =
       "It also counts the time in which a recovery waits for its turn, so a start of many entities"
@@ -25,9 +24,12 @@ final class HarmfulSettings {
   }
 
   /** Gives a warning for each harmful value. */
-  static List<String> of(Config config, JournalSettings settings) {
+  static List<String> of(Config config) {
     HarmfulSettings found = new HarmfulSettings(config);
-    found.checkPermits(settings);
+    found.warnIf(
+        config.getInt(RecoveryPermits.LIMIT) >= MANY,
+        RecoveryPermits.LIMIT,
+        "The replayed events of a large start can fill the heap. Remove the setting");
     for (String timeout :
         List.of(
             JOURNAL + "recovery-event-timeout", JournalSettings.PATH + ".state.recovery-timeout")) {
@@ -40,38 +42,8 @@ final class HarmfulSettings {
         JOURNAL + "write-response-global-order",
         "One partition in an election holds up the answers of all partitions. Set it to off");
     TestPlugins.advice(config).ifPresent(found.warnings::add);
-    found.checkMessages();
     found.warnings.addAll(Leftovers.in(config));
     return found.warnings;
-  }
-
-  private void checkPermits(JournalSettings settings) {
-    boolean isLimited = config.getInt(RecoveryPermits.LIMIT) < MANY;
-    warnIf(
-        !isLimited,
-        RecoveryPermits.LIMIT,
-        "The replayed events of a large start can fill the heap. Remove the setting");
-    warnIf(
-        isLimited && !settings.isClient() && !config.hasPath(MAILBOX),
-        RecoveryPermits.LIMIT,
-        "Entities that wait for a partition can hold all permits, while that partition needs a"
-            + " permit to start. Include raft-persistence.conf, which exempts the partitions");
-  }
-
-  private void checkMessages() {
-    String exempt = "pekko.actor.no-serialization-verification-needed-class-prefix";
-    warnIf(
-        config.getBoolean("pekko.actor.serialize-messages")
-            && config.getStringList(exempt).stream().noneMatch("org.raftactors."::startsWith),
-        exempt,
-        "With serialize-messages = on, Pekko drops the library's local messages. Add"
-            + " \"org.raftactors.\" to the list");
-    String mailbox = "pekko.actor.typed.default-mailbox.mailbox-type";
-    warnIf(
-        config.getString(mailbox).contains("Bounded"),
-        mailbox,
-        "The library's actors get that mailbox, too, and lose messages under load. Remove the"
-            + " setting, and give your own actors a bounded MailboxSelector");
   }
 
   static boolean isReplicated(Config config, String setting) {

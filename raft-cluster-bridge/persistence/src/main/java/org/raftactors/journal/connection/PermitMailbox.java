@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
@@ -14,6 +13,7 @@ import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.NodeMessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.pekko.Internals;
 import scala.Option;
 
@@ -32,21 +32,16 @@ public final class PermitMailbox implements MailboxType, ProducesMessageQueue<Me
     if (owner.isEmpty() || !owner.get().path().parent().name().equals("system")) {
       return new NodeMessageQueue();
     }
-    Props props =
-        Props.create(Permitter.class, Permitter::new)
-            .withDispatcher(Internals.DISPATCHER)
-            .withMailbox("unbounded")
-            .withDeploy(Deploy.local());
+    Props props = OwnActors.classic(Props.create(Permitter.class, Permitter::new));
     return new Diversion(((ExtendedActorSystem) system.get()).systemActorOf(props, "raft-permits"));
   }
 
   /**
-   * The node's own actors must not wait for entities that wait for the node, and have a limit of
+   * The library's actors must not wait for entities that wait for the node, and have a limit of
    * their own. A shard stops if the store of its remembered entities does not recover in seconds.
    */
   private static boolean isExempt(ActorRef actor) {
-    return actor.path().toStringWithoutAddress().startsWith("/system/raft-")
-        || actor.path().name().equals(Internals.STORE_OF_A_SHARD);
+    return OwnActors.isOwn(actor) || actor.path().name().equals(Internals.STORE_OF_A_SHARD);
   }
 
   private static final class Permitter extends AbstractActor {

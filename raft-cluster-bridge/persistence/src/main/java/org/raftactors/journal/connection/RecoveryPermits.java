@@ -14,6 +14,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
  * Enforces Pekko's limit on concurrent recoveries, for all journals of one actor system. An entity
@@ -39,7 +40,8 @@ final class RecoveryPermits implements Extension {
 
     @Override
     public RecoveryPermits createExtension(ExtendedActorSystem system) {
-      return new RecoveryPermits(system.settings().config().getInt(LIMIT), system.dispatcher());
+      return new RecoveryPermits(
+          system.settings().config().getInt(LIMIT), OwnActors.executor(system));
     }
   }
 

@@ -15,6 +15,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
@@ -178,7 +179,7 @@ public final class Requests {
       if (mayHelp && end - setup.nanoTime() > pause) {
         Duration delay = Duration.ofNanos(pause);
         pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
-        system.scheduler().scheduleOnce(delay, this::attempt, system.executionContext());
+        system.scheduler().scheduleOnce(delay, this::attempt, OwnActors.executor(system));
         return;
       }
       counters.gaveUp();

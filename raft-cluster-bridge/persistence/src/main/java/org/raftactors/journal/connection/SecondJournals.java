@@ -7,7 +7,6 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.MemberUp;
 import org.apache.pekko.cluster.Member;
@@ -15,6 +14,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Kind;
 import org.raftactors.monitoring.LastingProblems.Problem;
@@ -63,7 +63,7 @@ final class SecondJournals {
                   return Behaviors.same();
                 }),
             WATCHER,
-            Props.empty());
+            OwnActors.PROPS);
     if (config.getList(INITIAL_NODES).size() == 1) {
       cluster.subscriptions().tell(Subscribe.create(watcher, MemberUp.class));
     }
@@ -128,7 +128,7 @@ final class SecondJournals {
             () -> {
               var unused = node.cluster().nodes().whenComplete(judge);
             },
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   private static Problem problemOf(Member member) {

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.pekko.SingletonProxies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +44,8 @@ final class SingletonAnnouncer extends AbstractActorWithTimers {
 
   /** Takes the path of the singleton's manager. */
   static Props props(String manager, BooleanSupplier isHeld) {
-    return Props.create(SingletonAnnouncer.class, () -> new SingletonAnnouncer(manager, isHeld))
-        .withDeploy(Deploy.local());
+    return OwnActors.classic(
+        Props.create(SingletonAnnouncer.class, () -> new SingletonAnnouncer(manager, isHeld)));
   }
 
   @Override

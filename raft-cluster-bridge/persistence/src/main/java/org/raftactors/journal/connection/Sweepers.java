@@ -10,12 +10,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.LeaderWork;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
@@ -89,7 +89,7 @@ final class Sweepers implements Extension {
                       return Behaviors.stopped();
                     });
               });
-      system.systemActorOf(starter, "raft-journal-sweepers", Props.empty());
+      system.systemActorOf(starter, "raft-journal-sweepers", OwnActors.PROPS);
     }
   }
 

@@ -10,11 +10,11 @@ import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.Cell;
-import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.RepointableActorRef;
 import org.apache.pekko.cluster.singleton.ClusterSingletonProxy;
+import org.raftactors.internal.support.pekko.OwnActors;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -33,7 +33,7 @@ public final class SingletonProxies extends AbstractActor {
   /** Starts the actor, which a member needs even if it has only proxies and takes no lease. */
   public static void start(ExtendedActorSystem system) {
     Props props = Props.create(SingletonProxies.class, SingletonProxies::new);
-    system.systemActorOf(props.withDeploy(Deploy.local()), NAME);
+    system.systemActorOf(OwnActors.classic(props), NAME);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
@@ -130,7 +131,7 @@ public final class Deletions {
                         .thenCompose(done -> findAndDelete(id, range, done))
                     : deleteSnapshots(
                         id, range, ((Answer.Snapshots) answer).snapshots(), asksForLevel),
-            connection.system().executionContext());
+            OwnActors.executor(connection.system()));
   }
 
   private CompletionStage<Boolean> drop(String id, List<Command.DropSave> saves) {
@@ -270,7 +271,7 @@ public final class Deletions {
         .thenComposeAsync(
             answer ->
                 answer == Answer.Plain.MORE ? untilDone(command) : completedStage(Done.done()),
-            connection.system().executionContext());
+            OwnActors.executor(connection.system()));
   }
 
   private CompletionStage<Answer> write(Command.OfEntity command) {

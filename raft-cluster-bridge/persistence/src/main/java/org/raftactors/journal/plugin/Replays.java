@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.CallOrder;
 import org.raftactors.journal.connection.Connection;
@@ -138,7 +139,7 @@ final class Replays {
             }
             return hasTurn ? goOn() : goOnInTurn();
           },
-          connection.system().executionContext());
+          OwnActors.executor(connection.system()));
     }
 
     // Without this check the entity would recover without some events, and pass the fence.

@@ -13,6 +13,7 @@ import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Bodies;
 import org.raftactors.journal.connection.CallOrder;
@@ -184,7 +185,7 @@ public final class SnapshotCalls {
               return findNewest(id, criteria)
                   .thenCompose(next -> finish(id, criteria, next, attempts - 1, reader));
             },
-            connection.system().executionContext());
+            OwnActors.executor(connection.system()));
   }
 
   private CompletionStage<Optional<ByteString>> loadFrom(

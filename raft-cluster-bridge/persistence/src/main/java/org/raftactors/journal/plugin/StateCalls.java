@@ -12,6 +12,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.util.ByteString;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.connection.CallOrder;
@@ -70,7 +71,7 @@ final class StateCalls {
                       failedDeletions.remove(id);
                       return result;
                     },
-                    connection.system().executionContext()));
+                    OwnActors.executor(connection.system())));
   }
 
   /** Serializes the value in the caller's thread. An empty tag means that there is none. */

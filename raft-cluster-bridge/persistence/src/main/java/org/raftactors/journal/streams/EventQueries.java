@@ -12,6 +12,7 @@ import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Source;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
@@ -92,7 +93,7 @@ public final class EventQueries {
       String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
         .thenApplyAsync(
-            page -> typed(only(page, id, sequenceNr)), connection.system().executionContext());
+            page -> typed(only(page, id, sequenceNr)), OwnActors.executor(connection.system()));
   }
 
   private EventEnvelope only(Answer.Events page, String id, long sequenceNr) {

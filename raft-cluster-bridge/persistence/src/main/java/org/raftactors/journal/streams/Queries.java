@@ -21,6 +21,7 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
@@ -116,7 +117,7 @@ public final class Queries implements Extension {
     var timer =
         system
             .scheduler()
-            .scheduleOnce(deadline, () -> giveUp(offset, deadline), system.executionContext());
+            .scheduleOnce(deadline, () -> giveUp(offset, deadline), OwnActors.executor(system));
     port.execute(
         () -> {
           Cursor cursor = new SlicesCursor(poll, all, 0, Extent.END_ONLY, new End(offset, system));
@@ -148,12 +149,12 @@ public final class Queries implements Extension {
 
     @Override
     public void ended(long at) {
-      system.executionContext().execute(() -> offset.complete(Offset.sequence(at)));
+      OwnActors.executor(system).execute(() -> offset.complete(Offset.sequence(at)));
     }
 
     @Override
     public void failed(RuntimeException failure) {
-      system.executionContext().execute(() -> offset.completeExceptionally(failure));
+      OwnActors.executor(system).execute(() -> offset.completeExceptionally(failure));
     }
   }
 

@@ -17,6 +17,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalCluster;
@@ -60,7 +61,7 @@ final class SystemPort implements Port {
   void execute(Runnable task) {
     tasks.add(task);
     if (unfinished.getAndIncrement() == 0) {
-      system.executionContext().execute(this::runTasks);
+      OwnActors.executor(system).execute(this::runTasks);
     }
   }
 
@@ -75,7 +76,7 @@ final class SystemPort implements Port {
         return;
       }
     }
-    system.executionContext().execute(this::runTasks);
+    OwnActors.executor(system).execute(this::runTasks);
   }
 
   String lastProblem() {
@@ -93,7 +94,7 @@ final class SystemPort implements Port {
       execute(task);
     } else {
       Duration delay = Duration.ofNanos(delayNanos);
-      system.scheduler().scheduleOnce(delay, () -> execute(task), system.executionContext());
+      system.scheduler().scheduleOnce(delay, () -> execute(task), OwnActors.executor(system));
     }
   }
 

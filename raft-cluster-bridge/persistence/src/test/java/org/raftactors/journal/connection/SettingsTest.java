@@ -56,7 +56,6 @@ class SettingsTest {
   @ParameterizedTest
   @CsvSource({
     "pekko.persistence.max-concurrent-recoveries, 1000000",
-    "pekko.actor.typed.default-mailbox.mailbox-type, org.apache.pekko.dispatch.BoundedMailbox",
     "~.journal.recovery-event-timeout, 30s",
     "~.state.recovery-timeout, 30s",
     "~.journal.circuit-breaker.call-timeout, 10s",
@@ -131,23 +130,11 @@ class SettingsTest {
     String store = "jdbc-durable-state-store = ${raft-actors.persistence.replicated.state}";
     Config config = load(NODE, "");
 
-    assertThat(HarmfulSettings.of(config, JournalSettings.read(config)))
+    assertThat(HarmfulSettings.of(config))
         .satisfiesExactly(
             text -> assertThat(text).contains(readJournal),
             text -> assertThat(text).contains(store));
     assertThat(Leftovers.in(load(NODE, readJournal + "\n" + store))).isEmpty();
-  }
-
-  @Test
-  void checkOfMessagesThatCoversTheLibrary_getsAWarning() {
-    String on = "pekko.actor.serialize-messages = on\n";
-    String list = "pekko.actor.no-serialization-verification-needed-class-prefix ";
-
-    assertThat(warnings(load(NODE, on + list + "+= shop"))).isEmpty();
-    assertThat(warnings(load(NODE, on + list + "= [shop]")))
-        .singleElement()
-        .asString()
-        .startsWith(list);
   }
 
   @ParameterizedTest
@@ -165,7 +152,7 @@ class SettingsTest {
     // The tests have the JDBC plugin on their class path.
     Config withoutJdbc =
         config.withoutPath("jdbc-read-journal").withoutPath("jdbc-durable-state-store");
-    return HarmfulSettings.of(withoutJdbc, JournalSettings.read(config));
+    return HarmfulSettings.of(withoutJdbc);
   }
 
   private static Config load(String file, String own) {

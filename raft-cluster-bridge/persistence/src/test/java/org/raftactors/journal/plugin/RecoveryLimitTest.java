@@ -64,7 +64,7 @@ class RecoveryLimitTest {
       var waiting = new Entity(journal.system, "waiting").state();
       until(() -> journal.sample().waitingRecoveries() == 1);
 
-      start(journal, "raft-replica");
+      start(journal, "raft-replica", "raft-actors.mailbox");
       start(journal, "RememberEntitiesStore");
       until(() -> recovered.get() == 2);
       assertThat(waiting).isNotDone();
@@ -187,7 +187,14 @@ class RecoveryLimitTest {
   }
 
   private void start(ScriptedJournal journal, String name) {
-    Props props = Props.create(Slow.class, Slow::new).withDispatcher("pekko.io.pinned-dispatcher");
+    start(journal, name, "pekko.actor.default-mailbox");
+  }
+
+  private void start(ScriptedJournal journal, String name, String mailbox) {
+    Props props =
+        Props.create(Slow.class, Slow::new)
+            .withDispatcher("pekko.io.pinned-dispatcher")
+            .withMailbox(mailbox);
     ((ExtendedActorSystem) journal.system.classicSystem()).systemActorOf(props, name);
   }
 

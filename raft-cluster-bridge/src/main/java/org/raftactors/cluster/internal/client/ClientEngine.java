@@ -59,6 +59,7 @@ import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
@@ -122,9 +123,9 @@ public final class ClientEngine {
             new WriteLinks(system, settings.suspectAfter()),
             ClientLinks.get(system),
             ClientLinks.get(system).leaderNews(),
-            new Inbox(system.executionContext()),
+            new Inbox(OwnActors.ofClients(system)),
             system.scheduler(),
-            system.executionContext(),
+            OwnActors.ofClients(system),
             process,
             process.nanoTime());
     this.reads = process.newConcurrentSet();

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Asks for a format level until the cluster has it, a node prevents it, or the time is over. */
@@ -24,7 +25,7 @@ public final class LevelRequest {
   public LevelRequest(ClientHost host, ActorSystem<?> system, int level, Duration within) {
     this.host = host;
     this.process = ProcessEnvironment.of(system);
-    this.later = process.delayed(PAUSE, system.executionContext());
+    this.later = process.delayed(PAUSE, OwnActors.executor(system));
     this.level = level;
     this.within = within;
     this.began = process.nanoTime();

@@ -91,7 +91,8 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
             settings.memory(),
             system.settings().setup().get(RocksDbMemorySetup.class).orElse(null));
     this.readDispatcher = system.dispatchers().lookup(settings.readDispatcher());
-    this.callbackDispatcher = system.dispatcher();
+    this.callbackDispatcher =
+        system.dispatchers().lookup("raft-actors.persistence.rocksdb.callback-dispatcher");
     this.scheduler = system.scheduler();
     this.shutdown = CoordinatedShutdown.get(system);
     this.queue = new StoreQueue(settings.maxQueuedWrites(), settings.maxQueuedBytes());
@@ -218,8 +219,8 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
   }
 
   /**
-   * Queues an operation and tells when it is done, on the actor system's dispatcher: what the
-   * caller attaches must not run on the writer thread.
+   * Queues an operation and tells when it is done, on the dispatcher for callbacks: what the caller
+   * attaches must not run on the writer thread.
    */
   CompletionStage<Done> done(StoreTask<Void> task) {
     CompletableFuture<Done> stage = new CompletableFuture<>();

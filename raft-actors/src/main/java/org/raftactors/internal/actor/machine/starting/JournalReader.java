@@ -16,6 +16,7 @@ import org.raftactors.core.Effect;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.snapshot.TimerLimit;
 import scala.util.Try;
 
@@ -86,7 +87,9 @@ public final class JournalReader {
           .takeWhile(
               each -> collector.add((Written) each.event()) || endsAt(each.sequenceNr(), collector))
           .completionTimeout(TimerLimit.cut(timeout))
-          .runWith(Sink.onComplete(done -> complete(result, done, collector)), system);
+          .to(Sink.onComplete(done -> complete(result, done, collector)))
+          .withAttributes(OwnActors.STREAM)
+          .run(system);
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }

@@ -27,6 +27,7 @@ import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.apply.EntryMark;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.FailureCode;
@@ -271,7 +272,9 @@ public final class StateMachineRecovery<C, Q, R> {
     system
         .scheduler()
         .scheduleOnce(
-            TimerLimit.cut(pause.duration()), () -> attempt(work, next), system.executionContext());
+            TimerLimit.cut(pause.duration()),
+            () -> attempt(work, next),
+            OwnActors.executor(system));
   }
 
   private void remind() {

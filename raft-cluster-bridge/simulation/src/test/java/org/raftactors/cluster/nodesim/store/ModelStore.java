@@ -77,7 +77,7 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
     return writer;
   }
 
-  /** Queues an operation. As in the real store, its answer comes on the default dispatcher. */
+  /** Queues an operation. As in the real store, its answer comes on a dispatcher. */
   <T> CompletionStage<T> submit(Operation<T> operation) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var unused =

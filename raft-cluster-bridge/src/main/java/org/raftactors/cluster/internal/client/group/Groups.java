@@ -6,13 +6,13 @@ import org.apache.pekko.actor.InvalidActorNameException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.settings.PartitionSection;
 import org.raftactors.internal.support.settings.SettingsReader;
 
@@ -61,7 +61,7 @@ public final class Groups implements Extension {
         SettingsReader.of(system.settings().config(), PartitionSection.PATH)
             .size("max-entry-bytes", 1, Integer.MAX_VALUE);
     ClientEngine engine = new ClientEngine(system, client, directory, maxEntryBytes);
-    system.systemActorOf(directory.follower(), "raft-group-" + name, Props.empty());
+    system.systemActorOf(directory.follower(), "raft-group-" + name, OwnActors.PROPS);
     system.classicSystem().registerOnTermination((Runnable) engine::close);
     return new Shared(directory, engine);
   }

@@ -13,6 +13,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.Token;
 import org.raftactors.internal.commands.stream.FollowedCommand;
 import org.raftactors.internal.commands.stream.LogSource;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.Stages;
 
 /**
@@ -88,7 +90,9 @@ final class Feeds {
                 Source.fromGraph(feed.source)
                     .mapAsync(1, event -> deliver(feed, event))
                     .via(feed.end.flow())
-                    .runWith(Sink.ignore(), system),
+                    .toMat(Sink.ignore(), Keep.right())
+                    .withAttributes(OwnActors.STREAM)
+                    .run(system),
                 actor)
             .whenCompleteAsync((done, failure) -> ended(feed, Stages.cause(failure)), actor);
     return feed;

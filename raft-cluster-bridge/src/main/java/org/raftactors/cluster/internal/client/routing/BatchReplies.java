@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.BatchResults;
@@ -21,6 +20,7 @@ import org.raftactors.WrongGeneration;
 import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.remoting.BatchFences;
 import org.raftactors.internal.support.pekko.DivertedRef;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -54,7 +54,7 @@ public final class BatchReplies implements Extension {
             Behaviors.supervise(Behaviors.<Object>receiveMessage(this::passOn))
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
             BatchFences.REPLIES,
-            Props.empty());
+            OwnActors.PROPS);
     this.direct = new DivertedRef<>(actor, this::take);
     ClientLinks.get(system).bypass(actor, this::take);
   }

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.Payload;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -72,12 +73,12 @@ public final class WriteLinks {
 
     @Override
     public void askForReceipt(Runnable arrived) {
-      var unused = large.whenArrivedAt(node).thenRunAsync(arrived, system.executionContext());
+      var unused = large.whenArrivedAt(node).thenRunAsync(arrived, OwnActors.executor(system));
     }
 
     @Override
     public void schedule(long nanos, Runnable task) {
-      process.delayed(Duration.ofNanos(nanos), system.executionContext()).execute(task);
+      process.delayed(Duration.ofNanos(nanos), OwnActors.executor(system)).execute(task);
     }
   }
 }

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.internal.support.settings.DiscoverySettings;
 import org.raftactors.cluster.internal.support.settings.HostRule;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /** The addresses that Pekko Discovery has named last. They prove nothing about who is there. */
 public final class ContactPoints {
@@ -76,7 +76,7 @@ public final class ContactPoints {
     }
     if (isOn() && (!isOpen || (isOverdue && call.isDone()))) {
       begunAt = nanos.getAsLong();
-      var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+      var blocking = OwnActors.blocking(system);
       call = CompletableFuture.supplyAsync(() -> PekkoLookup.lookUp(system, service), blocking);
       lookup =
           call.thenCompose(answer -> answer).thenAccept(this::accept).exceptionally(this::fail);

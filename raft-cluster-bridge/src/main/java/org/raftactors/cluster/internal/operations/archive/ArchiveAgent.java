@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.archive.WriteGate;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
  * The actor through which the archiver reaches a node. Every node has it, whatever its settings
@@ -55,7 +55,7 @@ public final class ArchiveAgent {
         .systemActorOf(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
             NAME,
-            Props.empty());
+            OwnActors.PROPS);
   }
 
   private Behavior<ArchiveMessage.Request> receive(ArchiveMessage.Request message) {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
@@ -23,6 +22,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Backups that a node makes, and snapshots that it lends to others for theirs. */
 public final class NodeBackups {
@@ -62,7 +62,7 @@ public final class NodeBackups {
     system.systemActorOf(
         SnapshotLender.create(own, partitionSettings.get().snapshots()),
         SnapshotLender.NAME,
-        Props.empty());
+        OwnActors.PROPS);
   }
 
   /** Begins a backup; {@link RaftNode#backup} describes it. */

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
@@ -17,6 +16,7 @@ import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.BalanceSettings;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
@@ -56,7 +56,9 @@ public final class LeaderBalancing {
 
   private static <T> void spawn(ActorSystem<?> system, String name, Behavior<T> behavior) {
     system.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), name, Props.empty());
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
+        name,
+        OwnActors.PROPS);
   }
 
   /**

@@ -11,6 +11,7 @@ import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -41,7 +42,7 @@ public final class NodeCalls {
     if (hasCaughtUp.get()) {
       return true;
     } else if (state.routingMap().version() > state.map().version() && !isAsking.getAndSet(true)) {
-      system.executionContext().execute(this::confirmBorrowedMap);
+      OwnActors.executor(system).execute(this::confirmBorrowedMap);
     }
     var own = Monitor.get(system).replica(ClusterMap.SYSTEM);
     hasCaughtUp.compareAndSet(false, own.filter(it -> it.status().caughtUp()).isPresent());

@@ -52,6 +52,7 @@ import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -210,7 +211,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         context -> {
           AutoReshapeSettings automatic = settings.reshape().automatic();
           if (automatic.split() || automatic.merge()) {
-            context.spawn(AutoReshaper.create(automatic, polls), "reshaper");
+            context.spawn(AutoReshaper.create(automatic, polls), "reshaper", OwnActors.CHILD);
           }
           return create(
               settings.self(),

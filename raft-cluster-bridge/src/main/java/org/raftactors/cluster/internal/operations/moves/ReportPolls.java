@@ -24,6 +24,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
 public record ReportPolls(
@@ -80,7 +81,7 @@ public record ReportPolls(
                   rest.subList(page.size(), rest.size()),
                   found);
             },
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   private RollCall present() {

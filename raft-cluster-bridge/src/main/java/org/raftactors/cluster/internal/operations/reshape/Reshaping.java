@@ -8,7 +8,6 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionId;
@@ -23,6 +22,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.snapshot.SnapshotDisk;
@@ -73,7 +73,7 @@ public final class Reshaping implements MergeWatch {
     system.systemActorOf(
         SnapshotLender.create(sealed, partitions.snapshots()),
         SealedSnapshots.LENDER,
-        Props.empty());
+        OwnActors.PROPS);
     ActorRef<ReshapeController.Event> controller =
         spawn(
             system,
@@ -91,7 +91,9 @@ public final class Reshaping implements MergeWatch {
 
   private static <T> ActorRef<T> spawn(ActorSystem<?> system, String name, Behavior<T> behavior) {
     return system.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), name, Props.empty());
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
+        name,
+        OwnActors.PROPS);
   }
 
   @Override

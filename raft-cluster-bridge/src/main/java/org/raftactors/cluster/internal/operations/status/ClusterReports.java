@@ -36,6 +36,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.Role;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Asks all nodes how their replicas are, and answers that for this one. Keeps nothing. */
@@ -96,7 +97,7 @@ public final class ClusterReports {
 
   /** Asks all nodes for their facts, about one partition or all, and explains them. */
   public CompletionStage<Overview> explain(Optional<PartitionId> only) {
-    return survey(only).thenApplyAsync(all -> Overview.of(all, only), system.executionContext());
+    return survey(only).thenApplyAsync(all -> Overview.of(all, only), OwnActors.executor(system));
   }
 
   /** Asks all nodes for their facts, about one partition or all. */

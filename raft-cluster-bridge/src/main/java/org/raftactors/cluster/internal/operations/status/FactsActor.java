@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -29,6 +28,7 @@ import org.raftactors.cluster.internal.runtime.explain.NodeFacts;
 import org.raftactors.cluster.internal.runtime.explain.PlacementFacts;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -116,7 +116,9 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
                           addresses);
                     }));
     system.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), NAME, Props.empty());
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
+        NAME,
+        OwnActors.PROPS);
   }
 
   @Override

@@ -29,6 +29,7 @@ import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 
@@ -111,7 +112,7 @@ record FactsInquiry(
                       - Math.max(
                           sent, Math.min(first.clockMillis(), process().currentTimeMillis()));
               return rest(actor, first, new ArrayList<>(List.of(first.bytes())))
-                  .thenApplyAsync(FactsFormat::read, system.executionContext())
+                  .thenApplyAsync(FactsFormat::read, OwnActors.executor(system))
                   .thenApply(facts -> answer(facts, ahead));
             });
   }

@@ -14,6 +14,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
 
@@ -79,7 +80,7 @@ public final class LeaderWait {
           .scheduleOnce(
               shorter(pause.duration(), left),
               () -> round(pause.doubled()),
-              system.executionContext());
+              OwnActors.executor(system));
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }
@@ -95,7 +96,7 @@ public final class LeaderWait {
                   }
                   judge(status, now).ifPresent(result::complete);
                 },
-                system.executionContext());
+                OwnActors.executor(system));
   }
 
   private synchronized Optional<Leadership> judge(PartitionStatus status, long askedAt) {

@@ -33,6 +33,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -72,7 +73,7 @@ final class MajoritySurvey {
     this.addresses = addresses;
     this.without = new TreeSet<>(without);
     this.map = state.routingMap();
-    this.later = ProcessEnvironment.of(system).delayed(PAUSE, system.executionContext());
+    this.later = ProcessEnvironment.of(system).delayed(PAUSE, OwnActors.executor(system));
   }
 
   /** Runs it; {@link org.raftactors.cluster.RaftCluster#readiness} describes the result. */
@@ -116,7 +117,7 @@ final class MajoritySurvey {
           partitions.subList(from, Math.min(from + BATCH.get(), partitions.size()));
       done =
           done.thenComposeAsync(
-                  before -> all(batch.stream().map(this::judge)), system.executionContext())
+                  before -> all(batch.stream().map(this::judge)), OwnActors.executor(system))
               .thenAcceptBoth(told, (judged, facts) -> judged.forEach(note));
     }
     return done.thenApplyAsync(

@@ -20,6 +20,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.Monitor;
@@ -74,7 +75,7 @@ final class OwnReports {
         .thenCombineAsync(
             writesInFlight(),
             (room, ended) -> report.with(room, own.state().presence().conditions().measure()),
-            own.system().executionContext());
+            OwnActors.executor(own.system()));
   }
 
   /**

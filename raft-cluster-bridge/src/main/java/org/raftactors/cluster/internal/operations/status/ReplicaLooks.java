@@ -18,6 +18,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.runtime.explain.ReplicaFacts;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Asks replicas how they are, and asks again those that have a backlog. Keeps nothing. */
 record ReplicaLooks(
@@ -44,7 +45,11 @@ record ReplicaLooks(
     CompletionStage<List<PartitionStatus>> second =
         busy.isEmpty()
             ? CompletableFuture.completedStage(List.of())
-            : Patterns.after(ReplicaFacts.WINDOW, system, () -> describe(busy));
+            : Patterns.after(
+                ReplicaFacts.WINDOW,
+                system.classicSystem().scheduler(),
+                OwnActors.executor(system),
+                () -> describe(busy));
     return second.thenApply(
         statuses -> {
           statuses.forEach(
@@ -63,7 +68,7 @@ record ReplicaLooks(
         ids.stream().limit(AT_ONCE.get()).map(this::describe).toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenComposeAsync(
-            done -> describe(ids.subList(asked.size(), ids.size())), system.executionContext())
+            done -> describe(ids.subList(asked.size(), ids.size())), OwnActors.executor(system))
         .thenApply(
             rest ->
                 Stream.concat(asked.stream().flatMap(each -> each.join().stream()), rest.stream())

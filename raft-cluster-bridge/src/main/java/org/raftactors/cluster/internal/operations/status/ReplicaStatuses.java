@@ -23,6 +23,7 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -65,7 +66,7 @@ public final class ReplicaStatuses {
                   ? CompletableFuture.completedStage(List.of(status))
                   : ofServing(system, state, timeout);
             },
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   /** Needs no leader: the other partitions serve also while the system partition has none. */
@@ -134,7 +135,7 @@ public final class ReplicaStatuses {
                     .flatMap(each -> each.join().stream())
                     .sorted(Comparator.comparing(PartitionStatus::partition))
                     .toList(),
-            system.executionContext());
+            OwnActors.executor(system));
   }
 
   static CompletionStage<PartitionStatus> one(

@@ -14,6 +14,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 
@@ -71,7 +72,7 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
                 seen ->
                     (maySuffer(own) && seen.isCrippled(this::isDown))
                         || (lacksLeader && seen.isLeaderless(state.presence()::isPresent)),
-                system.executionContext());
+                OwnActors.executor(system));
   }
 
   /** A node that has just been deployed may not have heard all running nodes yet. */

@@ -38,6 +38,7 @@ import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.network.remoting.PatientTransfer;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
@@ -393,7 +394,7 @@ public final class HandOver {
                 Duration.ofNanos(left),
                 system)
             .exceptionally(failure -> TransferOutcome.TIMED_OUT)
-            .thenAcceptAsync(outcome -> ended(task, outcome, lane), system.executionContext())
+            .thenAcceptAsync(outcome -> ended(task, outcome, lane), OwnActors.executor(system))
             .exceptionally(
                 systemHasEnded -> {
                   lane.complete(Done.getInstance());
@@ -420,7 +421,7 @@ public final class HandOver {
             waiting.add(new Task(task.id(), task.replica(), Optional.empty(), false, false));
             next(lane);
           };
-      var unused = system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());
+      var unused = system.scheduler().scheduleOnce(PAUSE, again, OwnActors.executor(system));
     } else {
       next(lane);
     }

@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -38,6 +37,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -374,7 +374,7 @@ public final class Hosting {
         context.spawn(
             replica(partition, spec(of, partition, id)),
             Addresses.name(partition, id) + of.nameSuffix(),
-            DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
+            OwnActors.on(NodeSettings.DISPATCHER));
     if (!state.deferred().isWaiting(partition.id())) { // thousands of watches delay the start
       context.watchWith(actor, new NodeCommand.PartitionGone(partition.id()));
     }

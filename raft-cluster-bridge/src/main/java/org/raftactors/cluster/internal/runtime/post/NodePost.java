@@ -44,6 +44,7 @@ import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.recording.Suspension;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +102,7 @@ public final class NodePost {
     Posts.get(system).carryBy(this::carrierOf);
     var unused = state.started().thenRun(audit::runIfUneven);
     state.listen(
-        system.executionContext(),
+        OwnActors.executor(system),
         (before, after) -> {
           if (!before.allows(Feature.KEY_MESSAGES) && after.allows(Feature.KEY_MESSAGES)) {
             audit.runIfUneven();

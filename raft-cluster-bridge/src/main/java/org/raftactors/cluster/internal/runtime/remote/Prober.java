@@ -34,6 +34,7 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.ProjectionDelays;
@@ -133,7 +134,7 @@ final class Prober extends AbstractBehavior<Object> {
     this.transfer = new MapTransfer(self, 2);
     this.sampledAt = process.nanoTime();
     this.shared = NodeEnvironment.hasMembership(context.getSystem()) ? watchPekkoCluster() : null;
-    context.spawn(NameWatch.create(routes::addresses), "names");
+    context.spawn(NameWatch.create(routes::addresses), "names", OwnActors.CHILD);
     timers.startTimerWithFixedDelay(Signal.ROUND, settings.probeInterval());
     context.getSelf().tell(Signal.ROUND);
   }

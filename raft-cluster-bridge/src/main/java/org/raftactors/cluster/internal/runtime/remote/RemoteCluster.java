@@ -13,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
@@ -34,6 +33,7 @@ import org.raftactors.cluster.internal.runtime.remote.Prober.Signal;
 import org.raftactors.cluster.internal.runtime.state.MapMessage;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.security.Security;
 
@@ -72,7 +72,7 @@ public final class RemoteCluster {
     this.system = system;
     this.settings = settings;
     this.process = ProcessEnvironment.of(system);
-    this.later = process.delayed(PAUSE, system.executionContext());
+    this.later = process.delayed(PAUSE, OwnActors.executor(system));
     this.routes = new RemoteRoutes(system, settings.nodes());
     this.engines = process.newWeakSet();
     this.ownEngine = newEngine(routes);
@@ -81,7 +81,7 @@ public final class RemoteCluster {
     Security.get(system).tls().ifPresent(tls -> tls.expect(routes));
     this.prober =
         system.systemActorOf(
-            Prober.create(settings, routes, new Findings()), "raft-remote", Props.empty());
+            Prober.create(settings, routes, new Findings()), "raft-remote", OwnActors.PROPS);
     BatchReplies.get(system)
         .tellRefusalsTo(
             refusal -> {
@@ -252,7 +252,7 @@ public final class RemoteCluster {
     var unused =
         question.whenCompleteAsync(
             (map, failure) -> doubts.remove(id, question),
-            process.delayed(Duration.ofSeconds(2), system.executionContext()));
+            process.delayed(Duration.ofSeconds(2), OwnActors.executor(system)));
   }
 
   /** Returns the error for an id that the client's map does not have. */

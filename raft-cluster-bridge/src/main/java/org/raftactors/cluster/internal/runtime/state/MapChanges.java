@@ -23,6 +23,7 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
 import org.raftactors.cluster.internal.runtime.state.NotChangedException.Obstacle;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -58,7 +59,7 @@ public final class MapChanges {
     this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.client = client;
-    this.later = process.delayed(PAUSE, system.executionContext());
+    this.later = process.delayed(PAUSE, OwnActors.executor(system));
   }
 
   /**

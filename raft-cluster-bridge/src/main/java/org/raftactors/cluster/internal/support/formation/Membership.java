@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
@@ -18,6 +17,7 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Subscribe;
 import org.raftactors.cluster.pekko.QuickFailureDetector;
+import org.raftactors.internal.support.pekko.OwnActors;
 
 /** The calls that a node makes to Pekko Cluster. A simulation replaces them by a model. */
 public interface Membership {
@@ -102,8 +102,7 @@ public interface Membership {
 
       @Override
       public CompletableFuture<Boolean> isListening(Address address) {
-        return CompletableFuture.supplyAsync(
-            () -> accepts(address), system.dispatchers().lookup(DispatcherSelector.blocking()));
+        return CompletableFuture.supplyAsync(() -> accepts(address), OwnActors.blocking(system));
       }
     };
   }

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Kind;
 import org.raftactors.monitoring.LastingProblems.Problem;
@@ -49,7 +49,7 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
     super(context);
     context.setLoggerName(NameWatch.class);
     this.nodes = nodes;
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.blocking = OwnActors.blocking(context.getSystem());
     LastingProblems.get(context.getSystem()).watch(this, this::problems);
   }
 
