@@ -24,6 +24,15 @@ public final class RejectCause {
           RejectReason.NOT_LEADER,
           "The replica does not lead its partition, and no leader has served the request.");
 
+  /** The replica has started without a log, and waits for the other replicas. */
+  public static final RejectCause REPLICA_EMPTY =
+      passing(
+          "replica-empty",
+          RejectReason.NOT_LEADER,
+          "The replica has started without a log, so it may have lost one, and does not vote yet."
+              + " If the replicas are new, start all of them. Otherwise start a majority that has"
+              + " kept its logs, or give this replica its storage back.");
+
   /** The partition has more requests in flight than it can serve in time. */
   public static final RejectCause OVERLOADED =
       passing(

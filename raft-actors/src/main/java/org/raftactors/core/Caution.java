@@ -9,7 +9,8 @@ import org.raftactors.core.message.PreVoteRequest;
 
 /**
  * Restricts the votes of a replica whose journal may lack its last event, and so may lack committed
- * entries that it acknowledged. Term, vote and members are never missing.
+ * entries that it acknowledged. Term, vote and members are never missing. A replica that may have
+ * lost its whole journal gives no vote at all, see {@link EmptyStart}.
  *
  * <p>Another voter still has those entries, but that need not be the leader: followers can commit
  * an entry that their leader never writes. So this replica votes only for a log that is at least as
@@ -79,6 +80,9 @@ final class Caution {
 
   /** Returns whether this replica may help a log to win: another replica's, or its own. */
   boolean allows(ReplicaId candidate, LogPosition last) {
+    if (state.emptyStart.lasts()) {
+      return false;
+    }
     return lastTerm == NONE
         || (complete != null && last.isAtLeastAsUpToDateAs(complete))
         || state.configuration().allVoters().stream()

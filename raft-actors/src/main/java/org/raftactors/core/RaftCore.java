@@ -523,6 +523,16 @@ public final class RaftCore {
     state.caution.begin();
   }
 
+  /**
+   * The journal is empty, and may be a lost one. To be called before any input, see {@link
+   * EmptyStart}.
+   *
+   * @param random tells the answers to this start from those to earlier starts
+   */
+  public void distrustEmptyJournal(RandomGenerator random) {
+    state.emptyStart.begin(random.nextLong(1L << 61, 1L << 62));
+  }
+
   /** Makes the next write due, even if its event only says again what is durable. */
   public void writeAgain() {
     state.pipeline.writeAgain();
@@ -612,6 +622,16 @@ public final class RaftCore {
 
   // Queries. They change nothing but the reading of the clock, and they report what is in memory,
   // whether it is durable or not.
+
+  /** {@return true from an empty start until this replica may vote} */
+  public boolean mayHaveForgotten() {
+    return state.emptyStart.lasts();
+  }
+
+  /** {@return the voters whose answers an empty start still lacks} */
+  public List<ReplicaId> unheardVoters() {
+    return state.emptyStart.unheard();
+  }
 
   /** {@return role in the current term} */
   public Role role() {
@@ -904,6 +924,7 @@ public final class RaftCore {
       return ReplicaState.NEVER;
     }
     long deadline = state.isLeader() ? replica.heartbeats.dueAt() : state.electionDeadline();
+    deadline = Math.min(deadline, state.emptyStart.nextDeadline());
     if (asleep() != null) {
       deadline = ReplicaState.NEVER;
     }

@@ -80,6 +80,9 @@ final class Replica {
     if (message.term() > ReplicaState.HIGHEST_TERM || from.equals(state.self)) {
       return;
     }
+    if (state.emptyStart.takes(from, message)) {
+      return;
+    }
     if (message instanceof PreVoteRequest request) {
       if (elections.onPreVoteRequest(from, request)) {
         probe.grantedPreVote(from);
@@ -356,6 +359,7 @@ final class Replica {
   }
 
   void onTick() {
+    state.emptyStart.onTick();
     probe.onTick();
     reads.onTick(replication);
     applying.retry();

@@ -58,6 +58,7 @@ final class ReplicaState {
   final LogClock clock;
   final VotePromise promise;
   final Caution caution = new Caution(this);
+  final EmptyStart emptyStart = new EmptyStart(this);
 
   private final RandomGenerator random;
   private List<Effect> effects = new ArrayList<>();
@@ -386,7 +387,7 @@ final class ReplicaState {
 
   /** Enters a term: whatever an older one promised and did not send stays unsent. */
   void enterTerm(long term, @Nullable ReplicaId vote) {
-    hardState = new HardState(term, vote);
+    hardState = new HardState(term, emptyStart.abstains() ? EmptyStart.NOBODY : vote);
     outbox.termChanged();
     verifiedIndex = commitIndex;
   }

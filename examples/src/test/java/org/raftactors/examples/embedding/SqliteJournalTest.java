@@ -315,6 +315,34 @@ class SqliteJournalTest {
   }
 
   @Test
+  void replica_rejoinsBothOthers_afterItsRowsAreLost() throws Exception {
+    createTables(url);
+    VOTERS.forEach(this::spawn);
+    long visits = 0;
+    while (visits < 12) {
+      visits = visit();
+    }
+    for (ReplicaId replica : VOTERS) {
+      awaitVisits(replica, visits);
+    }
+    restart();
+    for (String table : List.of("event_journal", "snapshot")) {
+      execute(url, "DELETE FROM " + table + " WHERE persistence_id = 'my-cluster|1|1'");
+    }
+
+    spawn(VOTERS.get(0));
+    spawn(VOTERS.get(1));
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> this.<PartitionStatus>ask(VOTERS.get(0), Describe::new).detail(),
+            detail -> detail.endsWith("no answer from [r3]."));
+    spawn(VOTERS.get(2));
+
+    awaitVisits(VOTERS.get(0), visits);
+  }
+
+  @Test
   void damagedEvent_stopsItsReplica() throws Exception {
     createTables(url);
     VOTERS.forEach(this::spawn);

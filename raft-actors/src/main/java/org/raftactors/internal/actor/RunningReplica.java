@@ -1,6 +1,7 @@
 package org.raftactors.internal.actor;
 
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -62,6 +63,7 @@ import org.raftactors.internal.commands.stream.FollowLog;
 import org.raftactors.internal.network.remoting.PatientTransfer;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.pekko.Mailboxes;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.StatusDetail;
@@ -108,6 +110,7 @@ final class RunningReplica<C, Q, R> {
   private final MachineWatch machineWatch;
   private final CommandWatch commandWatch;
   private final FirstElection firstElection;
+  private final EmptyStartLog emptyStart;
   private final StateMachineRecovery<C, Q, R> recovery;
 
   /**
@@ -142,6 +145,7 @@ final class RunningReplica<C, Q, R> {
     incarnation.deferredSince().ifPresent(since -> watch.omitFirstElection());
     core.observe(watch);
     this.firstElection = new FirstElection(incarnation, core);
+    this.emptyStart = new EmptyStartLog(blueprint.label(), monitor.failures(), clock.nanos());
     this.memory = new LogMemory(context.getSystem(), blueprint.settings().core());
     this.sleep = new SleepReports(core, blueprint.environment().lookup(), tails);
     ActorRef<RaftPartition.Command> self = context.getSelf();
@@ -189,14 +193,21 @@ final class RunningReplica<C, Q, R> {
       ShellMessage.Recovered recovered) {
     ReplicaClock clock = blueprint.environment().clock();
     long now = clock.nanos();
+    RandomGenerator random = blueprint.environment().electionRandom().get();
     RaftCore core =
         new RaftCore(
             blueprint.settings().core(),
             blueprint.spec().self(),
             recovered.durable(),
             recovered.log(),
-            blueprint.environment().electionRandom().get(),
+            random,
             now);
+    boolean isSurelyNew =
+        blueprint.logStore() instanceof KeptJournals kept
+            && kept.isEmptyJournalNew(context.getSystem());
+    if (recovered.isEmpty() && blueprint.spec().founding() && !isSurelyNew) {
+      core.distrustEmptyJournal(random);
+    }
     if (blueprint.logStore().mayLackEnd(context.getSystem(), blueprint.spec().persistenceId())) {
       // A replica writes a new term before it acknowledges an entry, and no term is ever lost.
       if (recovered.isEmpty()) {
@@ -229,7 +240,7 @@ final class RunningReplica<C, Q, R> {
     unanswered.tellProgress(core, now);
     if (fromPeer(message, now)) {
       watch.count(Counter.PEER_MESSAGES);
-    } else if (rejectsWrite(message) || fromClient(message, now)) {
+    } else if (rejectsWhileEmpty(message) || rejectsWrite(message) || fromClient(message, now)) {
       watch.count(Counter.CLIENT_MESSAGES);
     } else if (fromWithin(message, now)
         || hosted.receive(message, now)
@@ -245,6 +256,21 @@ final class RunningReplica<C, Q, R> {
     }
     settle(now);
     return null;
+  }
+
+  /** Rejects a request that would otherwise only be told that nobody leads. */
+  private boolean rejectsWhileEmpty(RaftPartition.Command message) {
+    boolean rejects = waitsEmpty() && CoreAnswers.requestsIn(message) > 0;
+    if (rejects) {
+      RejectCause cause = RejectCause.REPLICA_EMPTY;
+      incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
+      CoreAnswers.refuse(message, cause, answers.soon(), cause::description);
+    }
+    return rejects;
+  }
+
+  private boolean waitsEmpty() {
+    return core.leader() == null && core.mayHaveForgotten();
   }
 
   /** Rejects a proposal that this leader must not put into its log, and returns true then. */
@@ -431,6 +457,9 @@ final class RunningReplica<C, Q, R> {
     StatusDetail detail =
         machineWatch.detail(
             core, now, () -> writeChecks.withholding(now).orElseGet(recovery::detail));
+    if (waitsEmpty() && detail.equals(StatusDetail.NONE)) {
+      detail = emptyStart.explain(core, now);
+    }
     PartitionStatus status =
         machineWatch.status(core, now, detail.text(), snapshots, logReaders.heldFrom(now));
     watch.publish(status, detail.code(), now);

@@ -33,6 +33,7 @@ import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -202,7 +203,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
         spec,
         new Codecs<>(command, plan.codecs().query(), plan.codecs().result()),
         factory(own, command, made -> observe(name, made, command, own, ownCalls)),
-        failure -> false,
+        (KeptJournals) failure -> false,
         new ReplicaEnvironment(
             clock,
             this::electionRandom,

@@ -39,6 +39,7 @@ import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** No election timeout ends in these tests: whoever leads has campaigned at once. */
@@ -128,7 +129,7 @@ class DeferredStartTest {
             partition.spec(id),
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
             any -> new Ledger(),
-            failure -> false,
+            (KeptJournals) failure -> false,
             environment.with(new Surroundings(id)));
     replicas.put(id, kit.spawn(PartitionParent.create(blueprint, Map.of())));
   }

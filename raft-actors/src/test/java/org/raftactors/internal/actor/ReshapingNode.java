@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.Describe;
 import org.raftactors.KeySpace;
-import org.raftactors.LogStore;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
@@ -38,6 +37,7 @@ import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
@@ -100,12 +100,7 @@ final class ReshapingNode {
             spec(partition),
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
             machines,
-            new LogStore() {
-              @Override
-              public boolean isDamage(Throwable failure) {
-                return false;
-              }
-            },
+            (KeptJournals) failure -> false,
             environment.with(new Surroundings(partition, birth)));
     replicas.put(partition, cluster.kit.spawn(PartitionParent.create(blueprint, Map.of())));
   }

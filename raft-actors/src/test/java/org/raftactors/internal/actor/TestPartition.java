@@ -62,6 +62,7 @@ import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** Replicas of one partition in one actor system, connected by nothing but their references. */
@@ -341,7 +342,7 @@ public final class TestPartition {
   }
 
   private LogStore logStore(ReplicaId id) {
-    return new LogStore() {
+    return new KeptJournals() {
       @Override
       public CompletionStage<Done> delete(
           ActorSystem<?> system,
@@ -349,7 +350,7 @@ public final class TestPartition {
           String persistenceId,
           long eventsTo,
           long snapshotsTo) {
-        return LogStore.super
+        return KeptJournals.super
             .delete(system, settings, persistenceId, eventsTo, snapshotsTo)
             .whenComplete(
                 (done, failure) -> statesDeletedTo.put(id, failure == null ? snapshotsTo : 0));

@@ -44,6 +44,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.core.Role;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 
@@ -95,7 +96,7 @@ public final class TestNode {
                     : SystemPartition.replica(
                         StorageSettings.partitionSettings(config),
                         spec,
-                        failure -> false,
+                        (KeptJournals) failure -> false,
                         lookup,
                         follower),
             (replica, last) -> CompletableFuture.completedStage(Done.getInstance()),

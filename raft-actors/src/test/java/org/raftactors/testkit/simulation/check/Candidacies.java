@@ -36,6 +36,9 @@ final class Candidacies {
     /** The term that it may enter without a campaign, to leave the term of its doubt; else 0. */
     long afterDoubt;
 
+    /** True from an empty start until its first term, which it may enter without a campaign. */
+    boolean skipsTerms;
+
     void shows(long term, LogPosition last) {
       boolean further =
           last.term() != shownTerm.get(term)
@@ -68,6 +71,10 @@ final class Candidacies {
 
   void distrustsEnd(ReplicaView replica) {
     of(replica.id()).afterDoubt = replica.durable().hardState().term() + 1;
+  }
+
+  void startsEmpty(ReplicaView replica) {
+    of(replica.id()).skipsTerms = true;
   }
 
   /** A replica without the right to campaign may only show its log, if one of both is cautious. */
@@ -140,13 +147,14 @@ final class Candidacies {
     if (votesForItself) {
       requireRight(replica, term);
       highest = Math.max(highest, term);
-    } else if (term == of(replica.id()).afterDoubt) {
+    } else if (term == of(replica.id()).afterDoubt || of(replica.id()).skipsTerms) {
       highest = Math.max(highest, term);
     } else if (term > highest) {
       throw new Violation(
           Property.MANDATE_TO_CAMPAIGN,
           replica.id() + " enters term " + term + ", for which nobody has campaigned");
     }
+    of(replica.id()).skipsTerms = false;
   }
 
   /** A replica has decided to vote for another one. */

@@ -74,8 +74,10 @@ final class Committed {
    * leader of a later term hears only from the restarted replica, and so has no such excuse.
    */
   boolean mayCount(ReplicaView leader, ReplicaView replica, long index, long term) {
+    long since = leader.core().hardState().term();
     return isDurable(replica, index, term)
-        || replica.durable().hasLostSince(leader.core().hardState().term(), index, term);
+        || replica.durable().hasLostSince(since, index, term)
+        || (termAt(index) == term && replica.durable().hasLostBaseSince(since, index));
   }
 
   /** A replica's commit index has moved. */

@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
 
@@ -23,6 +25,11 @@ public final class DurableImage {
   private @Nullable LogEntry[] entries = new @Nullable LogEntry[64];
   private final Map<Long, LogEntry> overwritten = new TreeMap<>();
   private final List<Loss> lost = new ArrayList<>();
+
+  /** The bases of the logs that were lost as a whole. They stood for committed entries. */
+  private final List<Loss> lostBases = new ArrayList<>();
+
+  private long lostTerm;
   private int size;
   private LogPosition base = LogPosition.ZERO;
   private HardState hardState = HardState.INITIAL;
@@ -92,6 +99,31 @@ public final class DurableImage {
   public void lose(Written event) {
     event.entries().forEach(entry -> lost.add(new Loss(entry.position(), hardState.term())));
     size = (int) event.previous().index();
+  }
+
+  /** The disk is about to be lost. The replica may have acknowledged all that it holds. */
+  public void loseAll() {
+    for (long index = base.index() + 1; index <= size; index++) {
+      lost.add(new Loss(Objects.requireNonNull(entry(index)).position(), hardState.term()));
+    }
+    lostBases.add(new Loss(base, hardState.term()));
+    lostTerm = highestTerm();
+  }
+
+  /** {@return the highest term that was ever durable, also on a disk that is lost} */
+  public long highestTerm() {
+    return Math.max(lostTerm, hardState.term());
+  }
+
+  /** {@return true if the vote names no replica, as that of a replica that has started empty} */
+  public static boolean abstains(HardState state) {
+    return new ReplicaId(Long.MAX_VALUE).equals(state.votedFor());
+  }
+
+  /** True if a snapshot up to this index was lost in the given term, or in a later term. */
+  boolean hasLostBaseSince(long sinceTerm, long index) {
+    return lostBases.stream()
+        .anyMatch(loss -> loss.inTerm() >= sinceTerm && index <= loss.entry().index());
   }
 
   /** True if this entry became unreadable in the given term of the replica, or in a later term. */

@@ -92,6 +92,11 @@ public final class Promises {
     candidacies.distrustsEnd(replica);
   }
 
+  /** A replica starts with an empty journal that may be a lost one. */
+  public void startsEmpty(ReplicaView replica) {
+    candidacies.startsEmpty(replica);
+  }
+
   /**
    * A replica's last write has become unreadable. It must still keep all earlier entries.
    *

@@ -294,6 +294,7 @@ public final class Safety {
     }
     if (candidate != null
         && !own
+        && !DurableImage.abstains(after)
         && (after.term() > before.term() || !candidate.equals(before.votedFor()))) {
       candidacies.votes(replica, candidate, after.term());
     }
@@ -424,7 +425,7 @@ public final class Safety {
    */
   public void matched(ReplicaView leader, ReplicaView follower) {
     long match = leader.core().matchIndex(follower.id());
-    boolean follows = follower.durable().hardState().term() <= leader.core().hardState().term();
+    boolean follows = follower.durable().highestTerm() <= leader.core().hardState().term();
     if (match > 0
         && follows
         && !mayCount(leader, follower, match, committed.termIn(leader, match))) {

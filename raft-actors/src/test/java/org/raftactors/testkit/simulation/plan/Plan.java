@@ -3,6 +3,7 @@ package org.raftactors.testkit.simulation.plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * All that is decided before a schedule runs. Any part of the lists can be taken out: what remains
@@ -13,13 +14,15 @@ import java.util.List;
  * @param faults in the order of their times
  * @param operations in the order of their times
  * @param sleeps true if idle replicas sleep
+ * @param losesDisks true if a crash may destroy the disk of its replica
  */
 public record Plan(
     long seed,
     Parameters parameters,
     List<Fault> faults,
     List<Operation> operations,
-    boolean sleeps) {
+    boolean sleeps,
+    boolean losesDisks) {
 
   /**
    * Keeps the lists as they are.
@@ -29,6 +32,7 @@ public record Plan(
    * @param faults in the order of their times
    * @param operations in the order of their times
    * @param sleeps true if idle replicas sleep
+   * @param losesDisks true if a crash may destroy the disk of its replica
    */
   public Plan {
     faults = List.copyOf(faults);
@@ -68,6 +72,7 @@ public record Plan(
         parameters,
         faults,
         Workload.draw(parameters, seeds.generator(Seeds.WORKLOAD)),
+        false,
         false);
   }
 
@@ -89,7 +94,7 @@ public record Plan(
    * @return a smaller plan
    */
   public Plan with(List<Fault> newFaults, List<Operation> newOperations) {
-    return new Plan(seed, parameters, newFaults, newOperations, sleeps);
+    return new Plan(seed, parameters, newFaults, newOperations, sleeps, losesDisks);
   }
 
   /**
@@ -99,7 +104,7 @@ public record Plan(
    * @return the plan
    */
   public Plan with(Parameters newParameters) {
-    return new Plan(seed, newParameters, faults, operations, sleeps);
+    return new Plan(seed, newParameters, faults, operations, sleeps, losesDisks);
   }
 
   /**
@@ -108,6 +113,22 @@ public record Plan(
   public Plan withSleep() {
     long span = parameters.settings().electionTimeoutMin();
     List<Operation> bursts = operations.stream().filter(each -> each.at() / span % 4 == 2).toList();
-    return new Plan(seed, parameters, faults, bursts, true);
+    return new Plan(seed, parameters, faults, bursts, true, losesDisks);
+  }
+
+  /** {@return the same for a group, whose members are fixed and awake, and may lose their disks} */
+  public Plan withLostDisks() {
+    SplittableRandom random = new Seeds(seed).generator(Seeds.FURTHER_CRASHES);
+    long timeout = parameters.settings().electionTimeoutMin();
+    List<Fault> more = new ArrayList<>(faults);
+    more.removeIf(fault -> fault.kind() == Fault.Kind.MEMBERS);
+    for (long at = random.nextLong(2 * timeout);
+        at < parameters.length();
+        at += 1 + (random.nextLong(8 * timeout) >> random.nextInt(4))) {
+      long down = 1 + (random.nextLong(timeout) >> random.nextInt(8));
+      more.add(new Fault(at, Fault.Kind.CRASH, random.nextInt(parameters.replicas()), down, 0));
+    }
+    more.sort(Comparator.comparingLong(Fault::at));
+    return new Plan(seed, parameters, more, operations, false, true);
   }
 }

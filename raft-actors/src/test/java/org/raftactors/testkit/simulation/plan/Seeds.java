@@ -47,6 +47,12 @@ public final class Seeds {
   /** Acknowledged writes that a crash leaves unreadable. */
   public static final int LOST_ENDS = 701;
 
+  /** Of which crashes destroy a disk. */
+  public static final int LOST_DISKS = 702;
+
+  /** Of the further crashes of a plan that loses disks. */
+  public static final int FURTHER_CRASHES = 703;
+
   private static final int CLIENTS = 10;
   private static final int CORES = 100;
   private static final int DISKS = 200;

@@ -79,6 +79,10 @@ final class Disk {
     return image;
   }
 
+  boolean isEmpty() {
+    return events.isEmpty();
+  }
+
   DurableState state() {
     return state;
   }

@@ -37,7 +37,7 @@ final class DoubtedEnds {
     this.world = world;
     this.random = seeds.generator(Seeds.DOUBTED_ENDS);
     this.losses = seeds.generator(Seeds.LOST_ENDS);
-    this.occur = random.nextInt(SCHEDULES) == 0;
+    this.occur = random.nextInt(SCHEDULES) == 0 && !world.plan().losesDisks();
   }
 
   /** Aims a crash at a follower when its leader has committed what the leader's disk lacks. */

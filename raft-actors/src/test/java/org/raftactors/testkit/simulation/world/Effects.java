@@ -80,6 +80,19 @@ final class Effects implements Consumer<Effect> {
   }
 
   private void send(Effect.Send send) {
+    int to = (int) send.to().value() - 1;
+    if (!world.lostDisks().isQuestion(send.message())) {
+      judge(send, world.node(to));
+    }
+    boolean arrives = world.network().send(node.index(), to, send.message(), world.now());
+    if (world.isTracing()) {
+      world.trace(
+          node,
+          "-> " + send.to() + " " + Describe.message(send.message()) + (arrives ? "" : " (lost)"));
+    }
+  }
+
+  private void judge(Effect.Send send, Node receiver) {
     world.safety().promises().leaves(node, send.to(), send.message());
     world.leases().leaves(node, send.to(), send.message());
     world.controllers().unreported().leaves(node.id(), send.to(), send.message());
@@ -89,14 +102,7 @@ final class Effects implements Consumer<Effect> {
     } else if (send.message() instanceof ReadIndexRequest request) {
       world.safety().confirmations().asks(node.id(), request, world.inputs());
     }
-    int to = (int) send.to().value() - 1;
-    shell.sleep().leaves(world.node(to), send.message());
-    boolean arrives = world.network().send(node.index(), to, send.message(), world.now());
-    if (world.isTracing()) {
-      world.trace(
-          node,
-          "-> " + send.to() + " " + Describe.message(send.message()) + (arrives ? "" : " (lost)"));
-    }
+    shell.sleep().leaves(receiver, send.message());
   }
 
   private void answerOnly(Effect effect) {

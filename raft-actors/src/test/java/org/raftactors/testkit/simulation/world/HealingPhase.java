@@ -51,8 +51,9 @@ final class HealingPhase {
     try {
       healAndServe();
     } catch (Violation e) {
-      if (e.property() != Property.LIVENESS
-          || !world.controllers().unreported().haveStopped(world)) {
+      boolean mayStop =
+          world.controllers().unreported().haveStopped(world) || world.lostDisks().haveStopped();
+      if (e.property() != Property.LIVENESS || !mayStop) {
         throw e;
       }
     }
@@ -63,6 +64,7 @@ final class HealingPhase {
     world.trace("the faults are over");
     world.faults().over();
     world.doubtedEnds().over();
+    world.lostDisks().over();
     world.controllers().over();
     world.clients().forget();
     if (world.safety().committedMembers().voters().size() > 2 && random.nextInt(3) == 0) {
@@ -175,6 +177,7 @@ final class HealingPhase {
     return world.membersInForce().stream().allMatch(c -> isMajority(c, members, null))
         && (voters.size() == members.size() || !isLed(members) || hasState(voters))
         && members.stream().noneMatch(world.doubtedEnds()::isDoubted)
+        && members.stream().allMatch(world.lostDisks()::remembers)
         && !needsOneThatLeaves(members);
   }
 

@@ -41,7 +41,9 @@ final class LostFiles {
     return true;
   }
 
-  private static boolean has(ReplicaId voter, World world) {
-    return !Start.isMissing(world.node((int) voter.value() - 1));
+  /** Tells whether a voter has its state, and has not lost its disk. */
+  static boolean has(ReplicaId voter, World world) {
+    Node node = world.node((int) voter.value() - 1);
+    return !Start.isMissing(node) && world.lostDisks().remembers(node);
   }
 }

@@ -209,7 +209,20 @@ final class Node implements ReplicaView {
       world.trace(this, landed ? "crashes, its write has landed" : "crashes");
       end(landed);
       world.doubtedEnds().crashed(this);
+      world.lostDisks().crashed(this);
     }
+  }
+
+  /** The journal, the snapshots and the state are gone, and the next start does not know. */
+  void loseDisk() {
+    disk.image().loseAll();
+    erase();
+  }
+
+  private void erase() {
+    disk.erase();
+    files.clear();
+    keep(new long[kept.length], 0);
   }
 
   /** Ends in order: whoever waits is answered, only the write in flight is not awaited. */
@@ -240,9 +253,7 @@ final class Node implements ReplicaView {
       world.trace(this, "has ended");
       hosted = false;
       ended = !disk.forgetsEnd();
-      disk.erase();
-      files.clear();
-      keep(new long[kept.length], 0);
+      erase();
     }
   }
 

@@ -298,7 +298,7 @@ final class ReplicaChecks {
     long last = shell.log().lastIndex();
     boolean behind =
         !target.hasEnded() // its log is deleted, and a deposed leader does not know
-            && target.durable().hardState().term() <= core.hardState().term()
+            && target.durable().highestTerm() <= core.hardState().term()
             && !world.safety().mayCount(node, target, last, shell.log().termAt(last));
     if (!world.safety().memberships().of(node).isVoter(to)
         || behind

@@ -74,6 +74,7 @@ final class Shell {
     this.effects = new Effects(this, world);
     this.core = new RaftCore(settings, node.id(), durable, log, node.coreRandom(), node.localNow());
     world.doubtedEnds().starts(node, core);
+    world.lostDisks().starts(node, core);
     core.tick(node.localNow(), node.wallMillis()); // its first answer tells its clock
     this.checks = new ReplicaChecks(this, world, settings);
     this.sleep = new SleepChecks(this, world);
@@ -217,6 +218,11 @@ final class Shell {
     if (event.payload instanceof RaftMessage sent) {
       RaftMessage message = SleepChecks.plain(sent);
       Node from = world.node(event.from);
+      if (LostDisks.asks(core) || world.lostDisks().isQuestion(sent)) {
+        core.receive(from.id(), sent, node.localNow()); // It follows nobody, and no leader speaks.
+        settle();
+        return;
+      }
       checks.receives(from.id(), message);
       world.safety().arrives(node, from, message);
       world.controllers().unreported().arrives(from.id(), node.id(), message);

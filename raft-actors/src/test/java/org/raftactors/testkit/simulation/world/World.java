@@ -41,6 +41,7 @@ public final class World {
   private final Requests requests = new Requests();
   private final Safety safety;
   private final DoubtedEnds doubtedEnds;
+  private final LostDisks lostDisks;
   private final CommitTimes commitTimes = new CommitTimes();
   private final Clients clients;
   private final Faults faults;
@@ -66,6 +67,7 @@ public final class World {
     this.plan = plan;
     this.seeds = new Seeds(plan.seed());
     this.doubtedEnds = new DoubtedEnds(this, seeds);
+    this.lostDisks = new LostDisks(this, seeds);
     this.trace = trace;
     Parameters parameters = plan.parameters();
     int size = parameters.replicas() + (plan.changesMembers() ? SPARE_NODES : 0);
@@ -320,6 +322,10 @@ public final class World {
 
   DoubtedEnds doubtedEnds() {
     return doubtedEnds;
+  }
+
+  LostDisks lostDisks() {
+    return lostDisks;
   }
 
   Safety safety() {

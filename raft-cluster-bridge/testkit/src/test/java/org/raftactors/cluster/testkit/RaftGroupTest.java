@@ -30,6 +30,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftRequest;
@@ -159,6 +160,71 @@ class RaftGroupTest {
                 .runWith(Sink.head(), kit.system()))
         .succeedsWithin(PATIENCE)
         .isEqualTo("key:x");
+  }
+
+  /** Starts a further member of the cluster, whose log keeps little behind its snapshots. */
+  private ActorTestKit member(Path data) {
+    Config eager =
+        ConfigFactory.parseString(
+            """
+            raft-actors.partition {
+              snapshot-after-entries = 2
+              snapshot-growth = 0
+              snapshots-kept = 1
+              log-kept-entries = 1
+              log-kept-bytes = 1
+              log-kept-for-followers-bytes = 1
+            }
+            """);
+    ActorTestKit kit = kit(directory(data).withFallback(eager).withFallback(CLUSTERED));
+    Cluster.get(kit.system()).manager().tell(Join.create(kits.get(0).system().address()));
+    return kit;
+  }
+
+  private static RaftGroup<String, String, String> notes(ActorTestKit kit) {
+    return RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
+  }
+
+  private static PartitionStatus status(ActorTestKit kit, ActorRef<RaftPartition.Command> replica) {
+    TestProbe<PartitionStatus> probe = kit.createTestProbe();
+    replica.tell(new Describe(probe.ref()));
+    return probe.receiveMessage(PATIENCE);
+  }
+
+  @Test
+  void emptyReplica_votesOnlyAfterItHasRejoinedAMajority(@TempDir Path data) {
+    ActorTestKit one = member(data.resolve("1"));
+    ActorTestKit two = member(data.resolve("2"));
+    ActorTestKit three = member(data.resolve("3"));
+    ActorTestKit replacement = member(data.resolve("empty"));
+    var first = one.spawn(notes(one).replica(1));
+    var second = two.spawn(notes(two).replica(2));
+    var third = three.spawn(notes(three).replica(3));
+    write(three, notes(three), "a");
+    TestProbe<ReadResult<String>> probe = three.createTestProbe();
+    probe.awaitAssert(PATIENCE, () -> assertThat(status(three, third).appliedIndex()).isPositive());
+    three.stop(third, PATIENCE);
+    List.of("b", "c", "d").forEach(word -> write(one, notes(one), word));
+    one.stop(first, PATIENCE);
+    two.stop(second, PATIENCE);
+
+    var empty = replacement.spawn(notes(replacement).replica(2));
+    three.spawn(notes(three).replica(3));
+    probe.awaitAssert(
+        PATIENCE,
+        () -> assertThat(status(replacement, empty).detail()).endsWith("no answer from [r1]."));
+    notes(three).ref().tell(RaftRequest.read("key", probe.ref()));
+    assertThat(probe.receiveMessage(PATIENCE))
+        .isInstanceOfSatisfying(
+            ReadResult.Rejected.class,
+            rejected -> assertThat(rejected.cause()).isEqualTo(RejectCause.REPLICA_EMPTY));
+
+    first = one.spawn(notes(one).replica(1));
+    assertThat(read(three, notes(three))).isEqualTo("a b c d");
+    probe.awaitAssert(PATIENCE, () -> assertThat(status(replacement, empty).caughtUp()).isTrue());
+    one.stop(first, PATIENCE);
+    write(three, notes(three), "e");
+    assertThat(read(replacement, notes(replacement))).isEqualTo("a b c d e");
   }
 
   @Test

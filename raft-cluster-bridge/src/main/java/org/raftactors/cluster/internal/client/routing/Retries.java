@@ -47,9 +47,15 @@ public final class Retries {
 
   /**
    * Returns the rejection to report of two that followed each other. That is the later rejection,
-   * except that an unreachable replica does not hide what another replica has said.
+   * except that an unreachable replica does not hide what another replica has said. Nor does a
+   * replica that knows no leader hide that an empty replica is the reason.
    */
   public static <T extends Rejection> T toReport(T earlier, T later) {
+    if (earlier.cause().equals(RejectCause.REPLICA_EMPTY)
+        && later.cause().equals(RejectCause.NOT_LEADER)
+        && later.leader().isEmpty()) {
+      return earlier;
+    }
     return later.cause().equals(RejectCause.NO_ANSWER) && !Rejections.isBeforeStart(earlier.cause())
         ? earlier
         : later;

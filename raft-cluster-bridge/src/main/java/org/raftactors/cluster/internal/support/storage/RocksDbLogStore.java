@@ -14,12 +14,13 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.environment.NodeStores;
 import org.raftactors.cluster.internal.support.environment.StoreCleanup;
+import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
 import org.raftactors.persistence.rocksdb.StorePressure;
 
 /** Services of a node's RocksDB store to the replicas whose logs are in it. */
-public final class RocksDbLogStore implements LogStore {
+public final class RocksDbLogStore implements KeptJournals {
 
   private static final Set<String> MARKED = Set.of(RocksDbWriteHints.MARKED);
   private static final Set<String> RESERVED = Set.of(RocksDbWriteHints.RESERVED);
@@ -100,7 +101,17 @@ public final class RocksDbLogStore implements LogStore {
   public CompletionStage<Optional<Instant>> deletedAt(ActorSystem<?> system, String persistenceId) {
     return mayBeDeleted.getAsBoolean()
         ? cleanup.forgotten(persistenceId)
-        : LogStore.super.deletedAt(system, persistenceId);
+        : KeptJournals.super.deletedAt(system, persistenceId);
+  }
+
+  /**
+   * A node notices the loss of its store by itself. Without remoting, all replicas of a partition
+   * share this store, so none of them can have kept its journal.
+   */
+  @Override
+  public boolean isEmptyJournalNew(ActorSystem<?> system) {
+    return system.address().hasLocalScope()
+        || !system.settings().config().getString("raft-actors.node.node-id").isBlank();
   }
 
   @Override
@@ -141,7 +152,7 @@ public final class RocksDbLogStore implements LogStore {
   @Override
   public CompletionStage<Done> destroy(
       ActorSystem<?> system, PartitionSettings settings, String persistenceId) {
-    return LogStore.super
+    return KeptJournals.super
         .destroy(system, settings, persistenceId)
         .thenApply(
             done -> {

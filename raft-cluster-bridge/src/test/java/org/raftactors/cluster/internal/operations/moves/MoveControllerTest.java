@@ -51,6 +51,7 @@ import org.raftactors.cluster.internal.runtime.state.Founders;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.util.KeptJournals;
 
 /**
  * Moves of real replicas in one process. Each of the nodes n1 to n4 has a controller; the test runs
@@ -180,7 +181,7 @@ class MoveControllerTest {
         SystemPartition.replica(
             PartitionSettings.of(kit.system()),
             partition.spec("c", replica, LogPosition.ZERO),
-            failure -> false,
+            (KeptJournals) failure -> false,
             other -> Optional.ofNullable(replicas.get(new Hosted(partition.id(), other))),
             map -> {
               if (partition.id().equals(ClusterMap.SYSTEM)) {

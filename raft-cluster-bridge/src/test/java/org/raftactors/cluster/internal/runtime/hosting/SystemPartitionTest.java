@@ -34,6 +34,7 @@ import org.raftactors.cluster.internal.runtime.state.Founders;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.support.util.KeptJournals;
 
 /** Three replicas of the system partition in one process, each with a map of its own. */
 public class SystemPartitionTest {
@@ -85,7 +86,7 @@ public class SystemPartitionTest {
               SystemPartition.replica(
                   PartitionSettings.of(system),
                   new ReplicaSpec("c", ClusterMap.SYSTEM, self, VOTERS),
-                  failure -> false,
+                  (KeptJournals) failure -> false,
                   other -> Optional.ofNullable(replicas.get(other)),
                   map -> maps.merge(self, map, SystemPartitionTest::newer)),
               "p-0-" + self,
