@@ -22,9 +22,10 @@ import org.raftactors.internal.support.pekko.PluginDeletion;
  * node does:
  *
  * <ul>
- *   <li>Missing events are noticed at a start only if they leave a gap. If the newest events or all
- *       events are missing, the replica silently forgets votes and acknowledged commands. So create
- *       the tables only for new replicas, and treat missing tables as damage.
+ *   <li>If only the newest events are missing, the replica silently forgets votes and acknowledged
+ *       commands. A start notices a gap, and a founder without any event asks the other voters.
+ *   <li>If the journals of all replicas are empty, they begin anew. So if the replicas share a
+ *       database, create its tables only once, and treat missing tables as damage.
  *   <li>An older copy of the database is not noticed, so never start a replica from a copy.
  *   <li>A power cut loses nothing if each commit is synced. A database that syncs later can lose
  *       votes.
