@@ -2,7 +2,6 @@ package org.raftactors.spring;
 
 import com.typesafe.config.ConfigValue;
 import java.io.File;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.convert.support.DefaultConversionService;
@@ -21,10 +20,10 @@ final class SpringValues {
           "the value begins or ends with a blank, and so does the name of an existing file or"
               + " directory. Remove the blank, and rename that one if it has the data");
     }
-    Object byDefault = known == null ? "" : known.unwrapped();
-    String usual = byDefault instanceof List ? "" : String.valueOf(byDefault);
-    // Names and paths have an empty default. Our sections without defaults are those of stores.
-    if (known == null ? !path.startsWith("raft-actors.") : usual.isEmpty() && !isSize(path)) {
+    String usual = known == null ? "" : String.valueOf(known.unwrapped());
+    // A name or a path has no such default. Our sections without defaults are those of stores.
+    boolean isTyped = usual.matches("-?\\d.*|[a-z]+") || path.endsWith("-free-disk");
+    if (known == null ? !path.startsWith("raft-actors.") : !isTyped) {
       return text;
     } else if (text.matches("(?i)true|false|on|off|yes|no")) {
       Boolean flag = DefaultConversionService.getSharedInstance().convert(text, Boolean.class);
@@ -35,9 +34,5 @@ final class SpringValues {
       return nanos % 1_000_000 == 0 ? nanos / 1_000_000 + " ms" : nanos + " ns";
     }
     return text.matches("\\d+ ?[KMGT]B") ? DataSize.parse(text).toKilobytes() + " KiB" : text;
-  }
-
-  private static boolean isSize(String path) {
-    return path.endsWith("-bytes") || path.endsWith("-disk");
   }
 }

@@ -131,13 +131,14 @@ class SettingsTest {
           raft-actors.spring.max-body-bytes                    | 256kB     | 256kB
           raft-actors.state.cache-size                         | 128MB     | 131072 KiB
           raft-actors.state.cache-size                         | 128 MiB   | 128 MiB
+          raft-actors.partition.snapshot-min-free-disk         | 1GB       | 1048576 KiB
           raft-actors.node.bootstrap                           | True      | on
           raft-actors.node.bootstrap                           | 'OFF '    | off
           raft-actors.admin.server.port                        | false     | off
           raft-actors.store.encryption                         | false     | off
           raft-actors.node.zone                                | P1D       | P1D
           raft-actors.node.node-id                             | 'No '     | No
-          pekko.remote.artery.canonical.hostname               | 'host '   | host
+          pekko.remote.artery.canonical.hostname               | 'p1d '    | p1d
           pekko.actor.debug.receive                            | ON        | on
           pekko.persistence.snapshot-store-plugin-fallback.snapshot-is-optional | On | true
           pekko.kafka.idempotence                              | true      | true
