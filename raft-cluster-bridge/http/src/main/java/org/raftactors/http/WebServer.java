@@ -19,6 +19,10 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +32,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +61,7 @@ import org.raftactors.http.Connections.Connection;
  * <p>The requests of one connection are answered one after the other. A connection ends with a
  * reply of 503, so that rejections cannot take all of the server's time. A reply has {@code
  * Cache-Control: no-store} and {@code X-Content-Type-Options: nosniff}, unless it sets them itself.
+ * A header with a character beyond ISO-8859-1 is escaped as in a URL.
  *
  * <p>The body of a reply can also be a {@link Flow.Publisher} of {@code byte[]}. The server sends
  * its parts as fast as the caller reads them, and then ends the connection.
@@ -64,6 +70,10 @@ public final class WebServer implements AutoCloseable {
 
   private static final int BACKLOG = 256; // In a longer queue, most callers would have gone.
   private static final WebPolicy USUAL = new WebPolicy() {};
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
+  private static final DateTimeFormatter DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
   private static final WebReply LATE =
       WebReply.of(400, "The request is not valid: the body did not arrive in time.");
   private static final WebReply BUSY =
@@ -317,7 +327,10 @@ public final class WebServer implements AutoCloseable {
       }
       response.setStatusCode(reply.status()).headers().clear().add("content-type", type);
       response.headers().add("cache-control", "no-store").add("x-content-type-options", "nosniff");
-      reply.headers().forEach((name, it) -> response.putHeader(name.toLowerCase(Locale.ROOT), it));
+      response.headers().add("date", DATE.format(Instant.now()));
+      reply
+          .headers()
+          .forEach((name, it) -> response.putHeader(name.toLowerCase(Locale.ROOT), escaped(it)));
     } catch (IOException | RuntimeException e) {
       send(request, WebRoutes.failed(e), ends);
       return;
@@ -333,6 +346,13 @@ public final class WebServer implements AutoCloseable {
     } else {
       connectionOf(request).write(request, body, ends);
     }
+  }
+
+  /** A header has one byte for each character, so a text beyond that is escaped as in a URL. */
+  private static String escaped(String value) {
+    return value.chars().allMatch(each -> each <= 0xFF)
+        ? value
+        : NOT_ASCII.matcher(value).replaceAll(part -> URLEncoder.encode(part.group(), UTF_8));
   }
 
   private static Connection connectionOf(HttpServerRequest request) {

@@ -62,6 +62,7 @@ class WebServerTest {
       case "large" -> completedFuture(WebReply.of(200, "x".repeat(16 << 20)));
       case "json" -> completedFuture(WebReply.of(201, Map.of("a", 1)).withHeader("Location", "/b"));
       case "cached" -> completedFuture(plain.withHeader("Cache-Control", "max-age=5"));
+      case "wide" -> completedFuture(plain.withHeader("Location", "/é/ж?a=1"));
       case "split" -> completedFuture(plain.withHeader("A", "b\r\nC: d"));
       default -> CompletableFuture.supplyAsync(() -> plain);
     };
@@ -90,6 +91,9 @@ class WebServerTest {
         .contains("location: /b\r\n", "content-type: application/json\r\n")
         .endsWith("\r\n\r\n{\"a\":1}\n");
     assertThat(callers.ask("GET /größe")).contains("text/plain").endsWith("GET /größe 0\n");
+    assertThat(callers.ask("GET /wide"))
+        .contains("location: /%C3%A9/%D0%B6?a=1\r\n")
+        .containsPattern("date: \\w{3}, \\d\\d \\w{3} \\d{4} [\\d:]{8} GMT\r\n");
     assertThat(callers.ask("GET /split")).startsWith("HTTP/1.1 500").doesNotContain("\r\na: b");
     assertThat(callers.ask("GET /throws")).startsWith("HTTP/1.1 500").doesNotContain("broken");
     assertThat(callers.ask("GET /bytes")).contains("octet-stream").endsWith("\r\n\r\nA");
