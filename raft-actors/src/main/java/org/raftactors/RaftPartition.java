@@ -60,8 +60,8 @@ public final class RaftPartition {
   /**
    * Message to a replica: {@link Propose}, {@link ProposeBatch}, {@link ProposeHosted}, {@link
    * Read}, {@link Describe}, {@link TransferLeadership}, {@link ChangeMembers}, {@link Reshape},
-   * {@link TakeSnapshot}, {@link ReadLog}, {@link Connect}, or an internal one. Not meant to be
-   * implemented by applications.
+   * {@link TakeSnapshot}, {@link Connect}, or an internal one. Not meant to be implemented by
+   * applications.
    */
   public interface Command {}
 

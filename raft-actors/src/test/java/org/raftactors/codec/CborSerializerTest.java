@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -21,14 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.Describe;
-import org.raftactors.LogPage;
-import org.raftactors.LoggedCommand;
-import org.raftactors.ReadLog;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.TransferLeadership;
 
 /** Which bytes become messages, and which do not. Damaged ones are the fuzz tests' matter. */
-@SuppressWarnings("deprecation") // released programs still send ReadLog
 class CborSerializerTest {
 
   private static ActorTestKit kit;
@@ -40,7 +34,7 @@ class CborSerializerTest {
     serializer =
         (CborSerializer)
             SerializationExtension.get(Adapter.toClassic(kit.system()))
-                .serializerFor(ReadLog.class);
+                .serializerFor(TakeSnapshot.class);
   }
 
   @AfterAll
@@ -52,29 +46,25 @@ class CborSerializerTest {
     return new CBORMapper().writeValueAsBytes(fields);
   }
 
-  private static Map<String, Object> readLog(String holdFor, ActorRef<LogPage> replyTo) {
-    String ref = ActorRefResolver.get(kit.system()).toSerializationFormat(replyTo);
-    return Map.of("reader", "r", "fromIndex", 7, "maxBytes", 8, "holdFor", holdFor, "replyTo", ref);
+  private static String text(ActorRef<?> ref) {
+    return ActorRefResolver.get(kit.system()).toSerializationFormat(ref);
   }
 
   @Test
   void fieldsOfALaterVersion_areIgnored() throws Exception {
-    TestProbe<LogPage> probe = kit.createTestProbe();
-    Map<String, Object> fields = new HashMap<>(readLog("PT3S", probe.getRef()));
-    fields.put("later", Map.of("a", 1));
-    assertThat(serializer.fromBinary(cbor(fields), ReadLog.class.getName()))
-        .isEqualTo(new ReadLog("r", 7, 8, Duration.ofSeconds(3), probe.getRef()));
+    ActorRef<SnapshotResult> ref = kit.<SnapshotResult>createTestProbe().getRef();
+    byte[] bytes = cbor(Map.of("upToDate", true, "replyTo", text(ref), "later", Map.of("a", 1)));
+    assertThat(serializer.fromBinary(bytes, TakeSnapshot.class.getName()))
+        .isEqualTo(TakeSnapshot.upToDate(ref));
   }
 
   @Test
   void invalidRecord_isNotDecoded() throws Exception {
-    ActorRef<LogPage> ref = kit.<LogPage>createTestProbe().getRef();
-    for (String holdFor : new String[] {"PT-1S", "tomorrow", ""}) {
-      byte[] bytes = cbor(readLog(holdFor, ref));
-      assertThatThrownBy(() -> serializer.fromBinary(bytes, ReadLog.class.getName()))
-          .isInstanceOf(DecodeException.class)
-          .hasMessageContaining(ReadLog.class.getName());
-    }
+    String ref = text(kit.createTestProbe().getRef());
+    byte[] bytes = cbor(Map.of("target", Map.of("value", 0), "replyTo", ref));
+    assertThatThrownBy(() -> serializer.fromBinary(bytes, TransferLeadership.class.getName()))
+        .isInstanceOf(DecodeException.class)
+        .hasMessageContaining(TransferLeadership.class.getName());
   }
 
   @Test
@@ -127,21 +117,10 @@ class CborSerializerTest {
             new SnapshotResult.Taken(stored),
             new SnapshotResult.NothingNew(stored),
             new SnapshotResult.NotTaken(SnapshotResult.Reason.NO_LEADER, "later"),
-            TakeSnapshot.upToDate(kit.<SnapshotResult>createTestProbe().getRef()),
-            new ReadLog(
-                "r", 1, 2, Duration.ofMillis(1500), kit.<LogPage>createTestProbe().getRef()));
+            TakeSnapshot.upToDate(kit.<SnapshotResult>createTestProbe().getRef()));
     for (Object message : messages) {
       kit.serializationTestKit().verifySerialization(message, true);
     }
-    LogPage page =
-        new LogPage(
-            LogPage.Outcome.READ,
-            List.of(new LoggedCommand(9, 2, 77, new byte[] {1, 0, -1})),
-            10,
-            9);
-    LogPage again =
-        (LogPage) serializer.fromBinary(serializer.toBinary(page), LogPage.class.getName());
-    assertThat(again).usingRecursiveComparison().isEqualTo(page);
   }
 
   @Test
@@ -174,7 +153,7 @@ class CborSerializerTest {
 
   @Test
   void malformedMessage_isNotDecoded() throws Exception {
-    String manifest = ReadLog.class.getName();
+    String manifest = TakeSnapshot.class.getName();
     byte[] nothing = new CBORMapper().writeValueAsBytes(null);
     byte[] twice = {(byte) 0xa0, (byte) 0xa0};
     for (byte[] bytes : new byte[][] {{}, {1}, nothing, twice}) {

@@ -23,7 +23,6 @@ import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.raftactors.LogPage;
 import org.raftactors.PartitionId;
 import org.raftactors.RangeChange;
 import org.raftactors.ReshapeResult;
@@ -178,7 +177,6 @@ class JacksonMessageTest {
     for (Object message :
         List.of(
             new FollowedPage(1, FollowedPage.Outcome.READ, 9, 1, List.of(entry), 3),
-            new LogPage(LogPage.Outcome.COMPACTED, List.of(), 10, 9, change),
             new ReshapeResult.Decided(2, true),
             new ReshapeResult.InProgress(),
             new ReshapeResult.NotLeader(Optional.of(Samples.TWO)),

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,12 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Connect;
 import org.raftactors.Describe;
-import org.raftactors.LogPage;
-import org.raftactors.LoggedCommand;
 import org.raftactors.MembersResult;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.ReadLog;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
@@ -80,10 +76,8 @@ class ReleasedMessagesTest {
         RecordingSamples.all(ref()));
   }
 
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static List<Object> rare() {
     SnapshotResult.Stored stored = new SnapshotResult.Stored("s", 7, 3, 4096, "ab");
-    LoggedCommand command = new LoggedCommand(9, 2, 77, new byte[] {1, 0, -1});
     PartitionStatus status =
         new PartitionStatus(
             new PartitionId(4),
@@ -116,8 +110,6 @@ class ReleasedMessagesTest {
                 new Describe(ref()),
                 new TransferLeadership(Optional.of(Samples.TWO), ref()),
                 new TransferLeadership(Optional.empty(), ref()),
-                new ReadLog("reader", 1, 2, Duration.ofMillis(1500), ref()),
-                new LogPage(LogPage.Outcome.READ, List.of(command), 10, 9),
                 TakeSnapshot.upToDate(ref()),
                 new SnapshotResult.Taken(stored),
                 new SnapshotResult.NothingNew(stored),

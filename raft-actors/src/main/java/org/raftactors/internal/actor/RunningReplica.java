@@ -15,7 +15,6 @@ import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
-import org.raftactors.ReadLog;
 import org.raftactors.RejectCause;
 import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
@@ -31,7 +30,6 @@ import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
 import org.raftactors.core.message.WriteDigests;
-import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
 import org.raftactors.internal.actor.divergence.Digests;
@@ -162,9 +160,7 @@ final class RunningReplica<C, Q, R> {
     this.memberChanges = new MemberChanges(peers);
     this.logReaders =
         new LogReaders(
-            blueprint,
-            new ReplicaLog(context, incarnation, core, this::durable, hosted::progress),
-            unanswered.progress());
+            blueprint, new ReplicaLog(context, incarnation, core, this::durable, hosted::progress));
     this.machineWatch = new MachineWatch(blueprint, unanswered, monitor);
     this.commandWatch = new CommandWatch(context.getSystem(), incarnation, core, unanswered);
     this.digests =
@@ -322,7 +318,6 @@ final class RunningReplica<C, Q, R> {
     }
   }
 
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private boolean fromClient(RaftPartition.Command message, long now) {
     if (message instanceof Propose propose) {
       proposalIntake.propose(core, propose, now);
@@ -352,9 +347,6 @@ final class RunningReplica<C, Q, R> {
       snapshots.asked(request, now);
     } else if (message instanceof PurgeLog request) {
       purge.receive(request, durable(), now);
-    } else if (message instanceof ReadLog readLog) {
-      core.wake(WakeCause.REQUEST, now);
-      logReaders.read(readLog, now);
     } else if (message instanceof FollowLog follow) {
       logReaders.follow(follow, now);
     } else if (message instanceof CopyLog copy) {

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import org.raftactors.ChangeMembers;
 import org.raftactors.DeferredStart;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReadLog;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
@@ -106,10 +105,8 @@ final class StartGate {
   }
 
   /** A replica that has not started leads nothing, so a transfer does not need it. */
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static boolean needsReplica(RaftPartition.Command message) {
     return CoreAnswers.requestsIn(message) > 0
-        || message instanceof ReadLog
         || message instanceof FollowLog
         || message instanceof ReadHistory
         || message instanceof TakeSnapshot

@@ -24,7 +24,6 @@ import org.raftactors.Committed;
 import org.raftactors.HostedResult;
 import org.raftactors.KeyRange;
 import org.raftactors.LogEvent;
-import org.raftactors.LogPage;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
@@ -37,7 +36,6 @@ import org.raftactors.RangeChange;
 import org.raftactors.RangeChangedException;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
@@ -307,27 +305,5 @@ class FencedRequestsTest {
     assertThat(split.childStart()).hasValue(new Token(new PartitionId(2), 4, 1, 1));
     assertThat(Await.done(streams.after(split.token()).runWith(Sink.head(), kit.system())))
         .isEqualTo(events.get(4));
-  }
-
-  @Test
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
-  void readLog_givesEachChangeAPageOfItsOwn() {
-    long end = history().get(2).index();
-
-    List<String> pages = new ArrayList<>();
-    for (long next = 1; next <= end; ) {
-      long from = next;
-      LogPage page =
-          (LogPage) ask(to -> new ReadLog("audit", from, 1 << 20, Duration.ZERO, to.narrow()));
-      pages.add(
-          page.outcome()
-              + " "
-              + page.commands().size()
-              + page.change().map(change -> " " + change.kind()).orElse(""));
-      next = page.nextIndex();
-    }
-
-    assertThat(pages)
-        .containsExactly("READ 1", "READ 0 SEALED", "READ 1", "COMPACTED 0 SPLIT", "READ 1");
   }
 }

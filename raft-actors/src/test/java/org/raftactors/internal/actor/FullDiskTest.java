@@ -2,22 +2,19 @@ package org.raftactors.internal.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.raftactors.LogPage;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.commands.stream.LogFeed;
 
 /** Replicas whose disks are full or nearly so. */
 @Tag("long")
@@ -153,7 +150,6 @@ class FullDiskTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // ReadLog is the simplest reader that holds the log.
   void holdOfALaggingReader_shrinks_whileTheDiskStaysFull() {
     TestPartition partition =
         TestPartition.started(kit, 1, "raft-actors.partition.log-kept-for-readers-bytes = 4 MiB");
@@ -161,9 +157,8 @@ class FullDiskTest {
       partition.commit(i + "x".repeat(50_000));
     }
     ReplicaId only = partition.awaitLeader();
-    TestProbe<LogPage> reader = kit.createTestProbe();
-    partition.ref(only).tell(new ReadLog("slow", 1, 100_000, Duration.ofHours(1), reader.ref()));
-    reader.receiveMessage(TestPartition.CEILING);
+    LogReadersTest.pageAfter(
+        kit, partition, only, LogFeed.start(partition.describe(only).partition()));
 
     partition.full(only, true);
 

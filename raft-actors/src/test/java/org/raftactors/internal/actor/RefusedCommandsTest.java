@@ -7,7 +7,6 @@ import static org.raftactors.internal.actor.HostedClient.body;
 import static org.raftactors.internal.actor.HostedClient.text;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,9 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.KeySpace;
-import org.raftactors.LogPage;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadLog;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.SnapshotResult;
@@ -103,13 +100,8 @@ class RefusedCommandsTest {
             });
   }
 
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private List<String> streamed() {
-    TestProbe<LogPage> probe = kit.createTestProbe();
-    partition.ref(ONE).tell(new ReadLog("test", 1, 100_000, Duration.ZERO, probe.ref()));
-    return probe.receiveMessage(TestPartition.CEILING).commands().stream()
-        .map(logged -> new String(logged.command(), UTF_8))
-        .toList();
+    return LogReadersTest.commandsAt(kit, partition, ONE);
   }
 
   @Test

@@ -8,12 +8,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.raftactors.LogPage;
 import org.raftactors.PartitionStatus.State;
-import org.raftactors.PlainCodecs;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.TransferOutcome;
@@ -33,7 +30,6 @@ class SerializedMessagesTest {
           """);
 
   @Test
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   void partition_works_whenEveryMessageIsSerialized() {
     TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     for (int i = 0; i < 20; i++) {
@@ -59,15 +55,7 @@ class SerializedMessagesTest {
             kit.scheduler());
     assertThat(Await.done(outcome))
         .isIn(TransferOutcome.ALREADY_LEADER, TransferOutcome.NOT_LEADER);
-    CompletionStage<LogPage> page =
-        AskPattern.<RaftPartition.Command, LogPage>ask(
-            partition.ref(leader),
-            replyTo -> new ReadLog("test", 1, 100_000, Duration.ofMinutes(1), replyTo),
-            TestPartition.CEILING,
-            kit.scheduler());
-    assertThat(Await.done(page).commands())
-        .extracting(command -> command.decoded(PlainCodecs.TEXT))
-        .startsWith("c0", "c1", "c2");
+    assertThat(LogReadersTest.commandsAt(kit, partition, leader)).startsWith("c0", "c1", "c2");
     partition.stopAll();
   }
 }

@@ -9,10 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.LogPage;
-import org.raftactors.LoggedCommand;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReadLog;
 import org.raftactors.core.Effect;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.Body;
@@ -153,17 +150,6 @@ public final class ReplicaLog implements FollowedLog {
     large.answerRead(request.replyTo(), page, bytes, later, later);
   }
 
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
-  void send(ReadLog request, LogPage page) {
-    long bytes = 0;
-    for (LoggedCommand command : page.commands()) {
-      bytes += RECORD_BYTES + sizeOf(command.command(), command.typeName().orElse(""));
-    }
-    LogPage later =
-        new LogPage(LogPage.Outcome.UNAVAILABLE, List.of(), request.fromIndex(), commitIndex());
-    large.answerRead(request.replyTo(), page, bytes, later, later);
-  }
-
   void send(CopyLog request, CopiedLog page) {
     long bytes = RECORD_BYTES + (long) page.configuration().length + page.entries().length;
     large.answerRead(request.replyTo(), page, bytes, CopiedLog.NOT_NOW, CopiedLog.NOT_NOW);
@@ -215,11 +201,6 @@ public final class ReplicaLog implements FollowedLog {
     } else {
       found.accept(tail);
     }
-  }
-
-  /** Reads from the journal; the entries come in a later step. */
-  void fetch(long from, long to, int maxBytes, Consumer<List<LogEntry>> found) {
-    fetch(new Effect.Fetch(null, from, to, Math.min(maxBytes, pageBytes())), found);
   }
 
   private void fetch(Effect.Fetch fetch, Consumer<List<LogEntry>> found) {

@@ -13,17 +13,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.LogPage;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadLog;
 import org.raftactors.cluster.internal.operations.purge.NodePurge;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -33,6 +32,9 @@ import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.StoreContents;
 import org.raftactors.fixtures.files.SimulatedDisk.Operation;
+import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.commands.stream.FollowedPage;
+import org.raftactors.internal.commands.stream.LogFeed;
 
 /**
  * Purges simulated nodes. Their ledger deletes nothing, so the judge demands more than a purge
@@ -267,10 +269,10 @@ class PurgeScenariosTest {
     return in(at, () -> at.client().propose("k", command));
   }
 
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
-  private ReadLog hold() {
-    var nobody = cluster.first().process().system().<LogPage>ignoreRef();
-    return new ReadLog("slow", 1, 100, Duration.ofMinutes(10), nobody);
+  private FollowLog hold() {
+    var nobody = cluster.first().process().system().<FollowedPage>ignoreRef();
+    return new FollowLog(
+        "slow", 1, FollowLog.Kind.HOLD, Optional.of(LogFeed.start(P1)), nobody, false, 600_000);
   }
 
   private void restart(Machine node) {

@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
@@ -25,12 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
 import org.raftactors.Leadership;
-import org.raftactors.LogPage;
-import org.raftactors.LoggedCommand;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.RaftPartition;
-import org.raftactors.ReadLog;
 import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -140,13 +135,6 @@ class StreamsAndLeadersTest {
       cluster.down("a");
       RealCluster.Running again = cluster.up("a");
       assertThat(done(untilTheTimer(again, partition))).isEqualTo(entries);
-      LogPage batch = readLog(again, partition, 1);
-      assertThat(batch.commands())
-          .extracting(LoggedCommand::typeName)
-          .isEqualTo(entries.get(0).typeNames());
-      assertThat(readLog(again, partition, batch.nextIndex()).commands())
-          .extracting(LoggedCommand::index)
-          .containsExactly(entries.get(1).token().index());
     }
   }
 
@@ -179,17 +167,6 @@ class StreamsAndLeadersTest {
         .fromStart(partition)
         .takeWhile(entry -> !entry.commands().contains("k=timer"), true)
         .runWith(Sink.seq(), at.system());
-  }
-
-  /** Reads the smallest page. */
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
-  private static LogPage readLog(RealCluster.Running at, PartitionId partition, long from) {
-    return done(
-        AskPattern.<RaftPartition.Command, LogPage>ask(
-            at.node().partition(partition).orElseThrow(),
-            replyTo -> new ReadLog("test", from, 1, Duration.ZERO, replyTo),
-            LONG,
-            at.system().scheduler()));
   }
 
   private static void writeAndAwait(

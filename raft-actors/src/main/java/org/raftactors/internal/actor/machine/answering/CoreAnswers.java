@@ -1,14 +1,12 @@
 package org.raftactors.internal.actor.machine.answering;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Describe;
-import org.raftactors.LogPage;
 import org.raftactors.MembersResult;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
@@ -18,7 +16,6 @@ import org.raftactors.ProposeBatch;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
-import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
@@ -94,7 +91,6 @@ public final class CoreAnswers {
    * @param retryAfter when to try again
    * @param detail the same in words
    */
-  @SuppressWarnings("deprecation") // released programs still send ReadLog
   public static void refuse(
       RaftPartition.Command message,
       RejectCause cause,
@@ -130,10 +126,6 @@ public final class CoreAnswers {
       history.refuse("does not run: " + detail.get());
     } else if (message instanceof CopyLog copy) {
       copy.replyTo().tell(CopiedLog.NOT_NOW);
-    } else if (message instanceof ReadLog readLog) {
-      readLog
-          .replyTo()
-          .tell(new LogPage(LogPage.Outcome.UNAVAILABLE, List.of(), readLog.fromIndex(), 0));
     }
   }
 

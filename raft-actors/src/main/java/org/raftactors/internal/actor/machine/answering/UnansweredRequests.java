@@ -91,11 +91,6 @@ public final class UnansweredRequests {
       return before != ENDED && answeredIndex.compareAndSet(before, index);
     }
 
-    /** Index of the last entry whose waiter may have an answer. */
-    public long answeredIndex() {
-      return answeredIndex.get();
-    }
-
     /** The same for the next read. */
     boolean mayAnswerRead() {
       long before = servedReads.getPlain();
