@@ -46,6 +46,13 @@ import org.raftactors.snapshot.Snapshots;
  * raft-actors.dispatcher}. A bounded mailbox can cost it requests and messages of its peers, but
  * never a message between its own parts.
  *
+ * <p>A first member whose journal is empty may have lost it, so it takes part in nothing until it
+ * has asked the first voters. It founds the partition if all their logs are empty, and otherwise
+ * catches up from a majority that has kept its logs. Meanwhile it rejects requests with {@link
+ * RejectCause#REPLICA_EMPTY}. It asks nobody if it uses {@code RocksDbLogs} in an actor system
+ * without remoting, where all replicas share one store. A replica that has joined later asks nobody
+ * either, so replace it by one with a new id if it loses its journal.
+ *
  * <p>Only the leader accepts proposals. Another replica rejects them with {@link
  * RejectReason#NOT_LEADER}, and names the leader if it knows the leader. If it names none, wait for
  * the rejection's {@code retryAfter}, and ask again. A replica that is still reading its log
