@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -110,6 +111,10 @@ final class NodeLifecycle {
 
   /** The phase that raft-persistence.conf adds after all phases of the application. */
   private static final String LAST_PHASE = "raft-stop";
+
+  /** The actors that answer other nodes, and do not stop with the node's own actor. */
+  private static final List<String> SERVICES =
+      List.of("raft-balance", "raft-log-archive", "raft-sealed-snapshots", "raft-snapshots");
 
   private final ActorSystem<?> system;
   private final ProcessEnvironment process;
@@ -242,7 +247,16 @@ final class NodeLifecycle {
               var stopped = finished.applyToEither(state.stopped(), any -> done);
               return Stops.bounded(process, stopped, this::unstopped)
                   .exceptionallyCompose(this::withoutClients);
-            });
+            })
+        .thenApply(this::stopServices);
+  }
+
+  /** The actor system may go on. The actor of the facts stays, so that explain names the stop. */
+  private Done stopServices(Done stopped) {
+    for (String name : SERVICES) {
+      system.classicSystem().actorSelection("/system/" + name).tell(PoisonPill.getInstance(), null);
+    }
+    return stopped;
   }
 
   private String unstopped() {

@@ -197,6 +197,7 @@ public final class RaftGroup<C, Q, R> {
 
   /** {@return streams of the applied commands; the id of the group's partition is 1} */
   public RaftStreams<C> streams() {
-    return RaftStreams.of(application.codecs().command(), directory::feeds);
+    // Unlike a method reference, the lambda holds this group, which Groups would otherwise forget.
+    return RaftStreams.of(application.codecs().command(), id -> this.directory.feeds(id));
   }
 }

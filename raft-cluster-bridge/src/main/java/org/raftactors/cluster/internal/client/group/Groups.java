@@ -1,11 +1,18 @@
 package org.raftactors.cluster.internal.client.group;
 
-import java.util.HashMap;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.InvalidActorNameException;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.RaftGroup;
@@ -13,14 +20,29 @@ import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.PartitionSection;
 import org.raftactors.internal.support.settings.SettingsReader;
 
-/** What the handles of each {@link RaftGroup} in an actor system share, so that it is made once. */
+/**
+ * What the handles of each {@link RaftGroup} in an actor system share, so that it is made once.
+ *
+ * <p>A group has no call that ends it, so it is forgotten once its engine is garbage. Its clients
+ * and their open requests hold the engine. Its streams and the behaviors of its replicas hold the
+ * {@code RaftGroup}, and Pekko keeps an actor's first behavior until the actor has terminated.
+ */
 public final class Groups implements Extension {
 
   /** The shared parts of one group. */
   public record Shared(GroupDirectory directory, ClientEngine engine) {}
+
+  private record Known(
+      String name,
+      GroupDirectory directory,
+      WeakReference<ClientEngine> engine,
+      ActorRef<?> follower) {}
+
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
   private static final ExtensionId<Groups> ID =
       new ExtensionId<>() {
@@ -31,11 +53,14 @@ public final class Groups implements Extension {
       };
 
   private final ActorSystem<?> system;
-  private final Map<String, Shared> groups = new HashMap<>();
+  private final Map<String, Known> groups = new LinkedHashMap<>();
+  private long followers;
   private boolean refusesUndelivered;
 
   private Groups(ActorSystem<?> system) {
     this.system = system;
+    Runnable close = () -> engines().forEach(ClientEngine::close);
+    system.classicSystem().registerOnTermination(close);
   }
 
   public static Groups get(ActorSystem<?> system) {
@@ -43,7 +68,12 @@ public final class Groups implements Extension {
   }
 
   public synchronized Shared named(String name, int replicas) {
-    Shared group = groups.computeIfAbsent(name, any -> create(name, replicas));
+    Known known = groups.get(name);
+    ClientEngine engine = known == null ? null : known.engine().get();
+    Shared group =
+        known == null || engine == null
+            ? create(name, replicas)
+            : new Shared(known.directory(), engine);
     int before = group.directory().voters().size();
     if (before != replicas) {
       throw new IllegalArgumentException(
@@ -61,9 +91,27 @@ public final class Groups implements Extension {
         SettingsReader.of(system.settings().config(), PartitionSection.PATH)
             .size("max-entry-bytes", 1, Integer.MAX_VALUE);
     ClientEngine engine = new ClientEngine(system, client, directory, maxEntryBytes);
-    system.systemActorOf(directory.follower(), "raft-group-" + name, OwnActors.PROPS);
-    system.classicSystem().registerOnTermination((Runnable) engine::close);
+    String actor = "raft-group-" + name + "-" + ++followers;
+    ActorRef<?> follower = system.systemActorOf(directory.follower(), actor, OwnActors.PROPS);
+    Known known = new Known(name, directory, new WeakReference<>(engine), follower);
+    groups.put(name, known);
+    forgetWhenDropped(known);
     return new Shared(directory, engine);
+  }
+
+  private synchronized void forgetWhenDropped(Known group) {
+    if (group.engine().refersTo(null)) {
+      groups.remove(group.name(), group);
+      Adapter.toClassic(group.follower()).tell(PoisonPill.getInstance(), null);
+    } else if (!system.whenTerminated().isCompleted()) {
+      ProcessEnvironment.of(system).delayed(LOOK_EVERY).execute(() -> forgetWhenDropped(group));
+    }
+  }
+
+  private synchronized List<ClientEngine> engines() {
+    return groups.values().stream()
+        .flatMap(each -> Stream.ofNullable(each.engine().get()))
+        .toList();
   }
 
   /** Has requests to stopped replicas rejected at once. */
