@@ -85,12 +85,6 @@ public final class TokenGuard {
             .formatted(local.file(), SETTING));
   }
 
-  /** Makes such a guard with the rule for the routes of operators. */
-  @InternalApi
-  public TokenGuard(ActorSystem<?> system, LocalToken local) {
-    this(system, Access::ofAdminRoutes, local);
-  }
-
   private TokenGuard(ActorSystem<?> system, Rule rule, String ownLine, String ownRemedy) {
     boolean hasFile = !system.settings().config().getString(SETTING).isEmpty();
     Tokens own = new Tokens(new TextFile(SETTING, "", ownLine));

@@ -1,5 +1,6 @@
 package org.raftactors.admin.http;
 
+import org.raftactors.admin.auth.Access;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
@@ -52,9 +53,6 @@ final class AdminServer implements OperatorServer {
 
   private static final String INTERFACE = SECTION + ".interface";
 
-  /** Systems delete old files in {@code /tmp}, some of them after three days. */
-  private static final Duration TOKEN_REWRITE = Duration.ofMinutes(10);
-
   private static final String NO_NODE =
       "a client without a replica serves only /health/live, /health/ready and /metrics: ask a node";
 
@@ -83,7 +81,7 @@ final class AdminServer implements OperatorServer {
     InetAddress address = resolve(host);
     Route routes = client == null ? ofNode(system) : ofClient(system, client);
     LocalToken local = new LocalToken(address, port);
-    Route guarded = Withholding.guard(new TokenGuard(system, local), routes);
+    Route guarded = Withholding.guard(new TokenGuard(system, Access::ofAdminRoutes, local), routes);
     Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
     if (https.isEmpty()) {
       Security.get(system).checkPlainText("the server for operators", host);
@@ -93,7 +91,7 @@ final class AdminServer implements OperatorServer {
     ServerBinding binding = await(server.bind(address.getHostAddress(), port), host, port);
     boolean hasTokens = !config.getString(TokenGuard.SETTING).isEmpty();
     if (!hasTokens) {
-      publish(system, local);
+      local.keepPublished(system);
     }
     var unused = stop.thenRun(local::withdraw).thenRun(() -> server.terminate(binding));
     LOG.info(
@@ -102,27 +100,6 @@ final class AdminServer implements OperatorServer {
         host,
         port,
         hasTokens ? "" : ", and its admin token is in " + local.file());
-  }
-
-  /** A failure does not stop the node, because any user of the machine could cause it. */
-  private static void publish(ActorSystem<?> system, LocalToken local) {
-    Runnable write =
-        () -> {
-          try {
-            local.publish();
-          } catch (IOException e) {
-            LOG.error(
-                "The server for operators cannot write its admin token to {} ({}), so nobody can"
-                    + " use it. Correct that, or name a file of tokens in {}.",
-                local.file(),
-                e.toString(),
-                TokenGuard.SETTING);
-          }
-        };
-    write.run();
-    system.classicSystem().registerOnTermination(local::withdraw);
-    var blocking = OwnActors.blocking(system);
-    system.scheduler().scheduleWithFixedDelay(TOKEN_REWRITE, TOKEN_REWRITE, write, blocking);
   }
 
   private static InetAddress resolve(String host) {
