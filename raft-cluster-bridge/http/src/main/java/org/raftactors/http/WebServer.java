@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
@@ -344,6 +345,9 @@ public final class WebServer implements AutoCloseable {
     if (reply.body() instanceof Flow.Publisher<?> parts) {
       parts.subscribe(new StreamedReply(request));
     } else {
+      if (request.method().equals(HttpMethod.HEAD) && body.length > 0) { // Vert.x leaves it out.
+        response.putHeader("content-length", Integer.toString(body.length));
+      }
       connectionOf(request).write(request, body, ends);
     }
   }

@@ -97,6 +97,7 @@ class WebServerTest {
     assertThat(callers.ask("GET /split")).startsWith("HTTP/1.1 500").doesNotContain("\r\na: b");
     assertThat(callers.ask("GET /throws")).startsWith("HTTP/1.1 500").doesNotContain("broken");
     assertThat(callers.ask("GET /bytes")).contains("octet-stream").endsWith("\r\n\r\nA");
+    assertThat(callers.ask("HEAD /bytes")).contains("content-length: 1\r\n").endsWith("\r\n\r\n");
   }
 
   private Socket askForParts() throws IOException {

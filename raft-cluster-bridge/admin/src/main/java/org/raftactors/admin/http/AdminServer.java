@@ -1,15 +1,12 @@
 package org.raftactors.admin.http;
 
-import org.raftactors.admin.auth.Access;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +22,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.javadsl.Tcp.ServerBinding;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.admin.auth.Access;
 import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.admin.auth.TokenGuard;
 import org.raftactors.admin.server.HttpsSettings;
@@ -32,7 +30,6 @@ import org.raftactors.admin.server.PortCheck;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.node.OperatorServer;
-import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
