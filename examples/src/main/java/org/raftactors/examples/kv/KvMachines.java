@@ -75,7 +75,7 @@ record KvMachines(Function<ReplicaContext, StateStore> stores)
 
   private StateMachineFactory<KvCommand, KvQuery, KvResult> chosenFor(ReplicaContext replica) {
     return isOnDisk(replica.spec().clusterId())
-        ? stores.apply(replica).factory(new KvDiskMachine(replica.spec().partition()))
+        ? stores.apply(replica).recording(new KvDiskMachine(replica.spec().partition()))
         : partition -> new KvStateMachine();
   }
 }

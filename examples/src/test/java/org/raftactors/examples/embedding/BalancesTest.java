@@ -110,7 +110,7 @@ class BalancesTest {
       try (NodeData data = NodeData.open(cluster.directory(node));
           StateStore store = StateStore.temporary(scratch)) {
         ReplicaData replica = data.replica(data.partitionOf(points, "alice").orElseThrow());
-        var factory = store.factory(new Balances());
+        var factory = store.recording(new Balances());
         try (var state =
             replica.asOfUncommitted(replica.last().index(), CODECS.command(), factory)) {
           assertThat(state.query("alice")).isEqualTo(7);
@@ -128,7 +128,7 @@ class BalancesTest {
     try (NodeData data = NodeData.open(directory);
         StateStore store = StateStore.temporary(scratch)) {
       ReplicaData replica = data.replica(data.partitionOf(account));
-      var factory = store.factory(new Balances());
+      var factory = store.recording(new Balances());
       try (var state = replica.asOfUncommitted(replica.last().index(), CODECS.command(), factory)) {
         return state.query(account);
       }

@@ -26,6 +26,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A node with the default codecs gives no caller another value than the one that was written. */
 @Tag("long")
@@ -75,7 +76,7 @@ class ChangedClassesTest {
 
   private static NamedApplication<Order, Question, Answer> replaying(ActorSystem<?> system) {
     return NamedApplication.of(
-        "replaying", 1, RaftApplication.of(CODECS, StateStore.get(system).factory(new Credits())));
+        "replaying", 1, RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Credits())));
   }
 
   @BeforeAll

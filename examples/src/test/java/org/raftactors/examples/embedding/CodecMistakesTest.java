@@ -39,6 +39,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 import org.slf4j.LoggerFactory;
 
 /** Mistakes with codecs fail their request before its commit, and say what to change. */
@@ -133,7 +134,7 @@ class CodecMistakesTest {
 
   private static NamedApplication<Order, String, Order> replaying(ActorSystem<?> system) {
     return NamedApplication.of(
-        "replaying", 1, RaftApplication.of(CODECS, StateStore.get(system).factory(new Careless())));
+        "replaying", 1, RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Careless())));
   }
 
   private static TestCluster startNode(String settings) {

@@ -26,7 +26,7 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** The remedy that the log and the manual give for replicas of which no majority agrees. */
 @Tag("release")
@@ -55,7 +55,7 @@ class DifferingReplicasTest {
   void restoredBackup_givesAllReplicasOneState(@TempDir Path scratch) throws IOException {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(
-                system -> RaftApplication.of(CODECS, StateStore.get(system).factory(new Random())))
+                system -> RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Random())))
             .settings("raft-actors.node.partitions = 1, raft-actors.node.client.deadline = 30s")
             .start()) {
       var client = cluster.remote().client(CODECS);
@@ -87,7 +87,7 @@ class DifferingReplicasTest {
   }
 
   private static String valueAt(TestCluster cluster, NodeId node) {
-    var factory = StateStore.get(cluster.system(node)).factory(new Random());
+    var factory = UnrecordedRows.factory(cluster.system(node), new Random());
     var client = cluster.client(node, RaftApplication.of(CODECS, factory));
     return await()
         .atMost(PATIENCE)

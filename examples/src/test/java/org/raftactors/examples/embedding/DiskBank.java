@@ -13,7 +13,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A ledger on disk. Each account has a balance, and one row for each of its bookings. */
 final class DiskBank implements DiskMachine<DiskBank.Booking, String, DiskBank.Statement> {
@@ -31,7 +31,7 @@ final class DiskBank implements DiskMachine<DiskBank.Booking, String, DiskBank.S
   private static final Codec<Long> NUMBER = CborCodec.of(Long.class);
 
   static RaftApplication<Booking, String, Statement> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new DiskBank()));
+    return RaftApplication.of(CODECS, UnrecordedRows.factory(system, new DiskBank()));
   }
 
   @Override

@@ -283,7 +283,7 @@ class DiskBankTest {
   private Statement inspect(NodeId node, String account, StateStore store) {
     try (NodeData data = NodeData.open(cluster.directory(node))) {
       ReplicaData replica = data.replica(data.partitionOf(account));
-      var factory = store.factory(new DiskBank());
+      var factory = store.recording(new DiskBank());
       try (var state = replica.asOfUncommitted(replica.last().index(), CODECS.command(), factory)) {
         return state.query(account);
       }

@@ -35,7 +35,7 @@ import org.raftactors.fixtures.Retry;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A state machine on disk that touches a wrong key, or is not deterministic, on real nodes. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
@@ -89,7 +89,7 @@ class DiskMachineMistakesTest {
     cluster =
         TestCluster.builderPerSystem(
                 system ->
-                    RaftApplication.of(CODECS, StateStore.get(system).factory(new Marks(system))))
+                    RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Marks(system))))
             .settings("raft-actors.node.partitions = 2, raft-actors.node.client.deadline = 30s")
             .nodes(nodes)
             .start();

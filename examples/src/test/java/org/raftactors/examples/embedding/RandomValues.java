@@ -53,7 +53,7 @@ final class RandomValues {
     return RaftApplication.of(
         new Codecs<>(PlainCodecs.BYTES, PlainCodecs.TEXT, PlainCodecs.TEXT)
             .withKeys(RandomValues::keyOf, key -> key),
-        store.factory(new Values()));
+        store.recording(new Values()));
   }
 
   /** Names a key that the fill has written, counted from the last key. */

@@ -45,6 +45,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A real node repairs a damaged state store by itself, and tells its operator. */
 @Tag("release")
@@ -149,7 +150,7 @@ class StateStoreRepairTest {
     ReplicaId self = new ReplicaId(1);
     String id = Monitor.get(system).cluster().orElseThrow();
     var spec = new ReplicaSpec(id, new PartitionId(99), self, List.of(self));
-    var factory = StateStore.get(system).factory(new SharingMachine<>(new Marks()));
+    var factory = UnrecordedRows.factory(system, new SharingMachine<>(new Marks()));
     var probe = factory.create(ReplicaContext.of(spec, new KeySpace(1)));
     probe.endBatch(1);
     try (SnapshotView flushing = probe.snapshot()) {
@@ -165,7 +166,7 @@ class StateStoreRepairTest {
   }
 
   private NamedApplication<String, String, String> broken(String name, ActorSystem<?> system) {
-    var factory = StateStore.get(system).factory(new SharingMachine<>(new Broken(system)));
+    var factory = UnrecordedRows.factory(system, new SharingMachine<>(new Broken(system)));
     return NamedApplication.of(name, 1, RaftApplication.of(CODECS, factory));
   }
 
@@ -216,7 +217,7 @@ class StateStoreRepairTest {
 
   private RaftApplication<String, String, String> application(ActorSystem<?> system) {
     return RaftApplication.of(
-        CODECS, StateStore.get(system).factory(new SharingMachine<>(new Marks())));
+        CODECS, UnrecordedRows.factory(system, new SharingMachine<>(new Marks())));
   }
 
   private RaftClient<String, String, String> client(TestCluster cluster, NodeId node) {

@@ -65,6 +65,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Reads the spans of requests from the exporter of OpenTelemetry's SDK. */
 class TracingTest {
@@ -358,7 +359,7 @@ class TracingTest {
     try {
       RaftTracing.install(system, openTelemetry);
       StateMachineFactory<Command, String, Long> factory =
-          StateStore.get(system).factory(new SharingMachine<>(new Shop()));
+          UnrecordedRows.factory(system, new SharingMachine<>(new Shop()));
       var client = spawn(system, 3, RaftApplication.of(CODECS, factory)).client();
 
       Span caller = traced(() -> done(client.proposeOnce(new Count(SHOP), id("traced"))));

@@ -26,7 +26,7 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Sizes.Make;
 import org.raftactors.examples.embedding.Sizes.Text;
 import org.raftactors.examples.embedding.Sizes.Value;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A value or key beyond a limit fails its own request, whose error names the limit. */
 @Tag("long")
@@ -45,7 +45,7 @@ class ValueLimitsTest {
   private static RaftClient<Make, Make, Value> client;
 
   private static NamedApplication<Make, Make, Value> replaying(ActorSystem<?> system) {
-    var factory = StateStore.get(system).factory(new Sizes());
+    var factory = UnrecordedRows.factory(system, new Sizes());
     return NamedApplication.of("replaying", 1, RaftApplication.of(Sizes.CODECS, factory));
   }
 

@@ -38,7 +38,9 @@ class KvDiskMachineTest {
     KvStateMachine heap = new KvStateMachine();
     try (StateStore store = StateStore.temporary(folder)) {
       var disk =
-          store.factory(new SharingMachine<>(new Observed())).create(ReplicaContext.of(spec, keys));
+          store
+              .recording(new SharingMachine<>(new Observed()))
+              .create(ReplicaContext.of(spec, keys));
       for (int index = 1; index <= COMMANDS + KEYS; index++) {
         String key = "k" + (index > COMMANDS ? index % KEYS : random.nextInt(KEYS));
         KvCommand command = index > COMMANDS ? new KvCommand.Delete(key) : anyCommand(key);

@@ -96,7 +96,8 @@ class ArchivedLedgerIT {
     assertThat(periods).containsPattern("from 20.* to 20.*, \\d+ restore points");
     String old = find("cluster (\\S+)", periods);
     try (StateStore temporary = StateStore.temporary(directory)) {
-      AdminTool tool = PLAIN.withApplications(LedgerMember.application(temporary), List.of());
+      var ledger = RaftApplication.of(LedgerMember.CODECS, temporary.recording(new Ledger()));
+      AdminTool tool = PLAIN.withApplications(ledger, List.of());
       checkTheArchive(tool, temporary);
       String backup = server.newLocation() + "/point.backup";
       String restore = "restore --out " + backup + " --at latest";
@@ -185,7 +186,7 @@ class ArchivedLedgerIT {
   private static RaftApplication<Ledger.Order, String, Long> withAFee(StateStore rows) {
     return RaftApplication.of(
         LedgerMember.CODECS,
-        rows.factory(
+        rows.recording(
             new DiskMachine<Ledger.Order, String, Long>() {
               @Override
               public Long apply(ApplyContext context, Ledger.Order order, DiskState state) {

@@ -23,11 +23,12 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.recipes.Ledger;
 import org.raftactors.examples.recipes.Ledger.Order;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /**
  * A process that offers the manual's {@link Ledger} as {@code /open/ACCOUNT}, {@code /pay/FROM/TO}
- * and {@code /balance/ACCOUNT}. Each answer is a balance. A payment moves one cent.
+ * and {@code /balance/ACCOUNT}. Each answer is a balance. A payment moves one cent. Its log holds
+ * bare commands, as that of a service of an earlier release may.
  */
 public final class LedgerMember {
 
@@ -38,14 +39,10 @@ public final class LedgerMember {
 
   private LedgerMember() {}
 
-  static RaftApplication<Order, String, Long> application(StateStore store) {
-    return RaftApplication.of(CODECS, store.factory(new Ledger()));
-  }
-
   /** Takes its HTTP port, which opens when the node has started. */
   public static void main(String[] arguments) throws IOException {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ledger");
-    var application = application(StateStore.get(system));
+    var application = RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Ledger()));
     RaftNode node = RaftNode.get(system);
     node.start(application).toCompletableFuture().join();
     var client = node.client(application);

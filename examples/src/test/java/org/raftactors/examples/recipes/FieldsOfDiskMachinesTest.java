@@ -55,7 +55,7 @@ class FieldsOfDiskMachinesTest {
                 (self, method, arguments) -> method.invoke(real, arguments));
 
     try (StateStore store = StateStore.temporary(scratch)) {
-      assertThatCode(() -> store.factory(proxy)).doesNotThrowAnyException();
+      assertThatCode(() -> store.recording(proxy)).doesNotThrowAnyException();
     }
   }
 
@@ -68,7 +68,7 @@ class FieldsOfDiskMachinesTest {
     Holding machine = new Holding(chain);
 
     try (StateStore store = StateStore.temporary(scratch)) {
-      assertThatCode(() -> store.factory(machine)).doesNotThrowAnyException();
+      assertThatCode(() -> store.recording(machine)).doesNotThrowAnyException();
     }
   }
 

@@ -42,7 +42,7 @@ import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Bad messages, full backlogs and an operator's slips, on a real node. */
 @SuppressWarnings("NullAway.Init") // Set before each test.
@@ -79,7 +79,7 @@ class KeyMessageAccidentsTest {
 
   private RaftApplication<String, String, String> application(ActorSystem<?> system) {
     return RaftApplication.of(
-        Notes.CODECS, StateStore.get(system).factory(new SharingMachine<>(new Watched())));
+        Notes.CODECS, UnrecordedRows.factory(system, new SharingMachine<>(new Watched())));
   }
 
   @BeforeEach

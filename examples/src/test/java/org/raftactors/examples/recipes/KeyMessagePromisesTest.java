@@ -48,7 +48,7 @@ import org.raftactors.cluster.work.OutboxPacket;
 import org.raftactors.cluster.work.OutboxRelay;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.monitoring.Monitor;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Promises about messages between keys, where the messages meet other features of a node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
@@ -215,7 +215,7 @@ class KeyMessagePromisesTest {
         TestCluster.builderPerSystem(
             system ->
                 RaftApplication.of(
-                    Notes.CODECS, new Wrapping(StateStore.get(system).factory(new Notes())))));
+                    Notes.CODECS, new Wrapping(UnrecordedRows.factory(system, new Notes())))));
     fillBacklogFromAToB();
 
     String timed = A + " send " + B + " note timed";

@@ -348,7 +348,7 @@ class KeyMessagesTest {
     try (NodeData data = NodeData.open(cluster.directory(node));
         StateStore store = StateStore.temporary(scratch)) {
       var replica = data.replica(data.partitionOf(key));
-      var factory = store.factory(new Notes());
+      var factory = store.recording(new Notes());
       try (var state =
           replica.asOfUncommitted(replica.last().index(), Notes.CODECS.command(), factory)) {
         return state.query(key);

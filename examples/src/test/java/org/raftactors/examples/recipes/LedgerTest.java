@@ -59,7 +59,7 @@ class LedgerTest {
 
   private static StateMachineSimulation<Order, String, Long, StateMachine<Order, String, Long>>
       simulation(DiskMachine<Order, String, Long> machine) {
-    return DiskSimulation.of(CODECS, machine, LOAD)
+    return DiskSimulation.recording(CODECS, machine, LOAD)
         .splitsAndMerges()
         .atRest(
             (ledger, orders) ->

@@ -24,7 +24,7 @@ import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Large backlogs of messages. With {@code -Dmessages.senders=20}, there are 200,000 pairs. */
 @Tag("release")
@@ -66,7 +66,7 @@ class ManyKeyMessagesTest {
 
   private RaftApplication<String, String, String> application(ActorSystem<?> system) {
     return RaftApplication.of(
-        Notes.CODECS, StateStore.get(system).factory(new SharingMachine<>(new Fan())));
+        Notes.CODECS, UnrecordedRows.factory(system, new SharingMachine<>(new Fan())));
   }
 
   private static long liveHeap() {

@@ -12,7 +12,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /**
  * A state machine for the tests of messages. A command is words with blanks between them, of which
@@ -33,7 +33,7 @@ final class Notes implements DiskMachine<String, String, String> {
       new Codecs<>(TEXT, TEXT, TEXT).withKeys(command -> command.split(" ", 2)[0], key -> key);
 
   static RaftApplication<String, String, String> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new Notes()));
+    return RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Notes()));
   }
 
   /** Lists some keys of one of the initial partitions. */

@@ -41,6 +41,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** An operator follows requests, through a node that has no replica of the main application. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -108,7 +109,7 @@ class OperatedHistoryTest {
 
   private static NamedApplication<String, String, String> audit(ActorSystem<?> system) {
     return NamedApplication.of(
-        "audit", 1, RaftApplication.of(CODECS, StateStore.get(system).factory(new Orders())));
+        "audit", 1, RaftApplication.of(CODECS, UnrecordedRows.factory(system, new Orders())));
   }
 
   @BeforeAll

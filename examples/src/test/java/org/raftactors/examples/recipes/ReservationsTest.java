@@ -77,7 +77,7 @@ class ReservationsTest {
   @Test
   void reservations_expireOnceAndNeverEarly_despiteAllFaults() {
     var report =
-        DiskSimulation.of(CODECS, new Strict(), LOAD)
+        DiskSimulation.recording(CODECS, new Strict(), LOAD)
             .using(Feature.values())
             .splitsAndMerges()
             .snapshotRoundTrip()

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,18 +78,13 @@ class ScheduledCommandsTest {
   }
 
   @Test
-  void commands_arriveOnce_afterSleepASplitAndADeferredStartWithFactory() {
-    AtomicBoolean records = new AtomicBoolean(true);
+  void commands_arriveOnce_afterSleepASplitAndADeferredStart() {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(
-                system -> {
-                  StateStore store = StateStore.get(system);
-                  return RaftApplication.of(
-                      CODECS,
-                      records.get()
-                          ? store.recording(new SharingMachine<>(new Alarms()))
-                          : store.factory(new SharingMachine<>(new Alarms())));
-                })
+                system ->
+                    RaftApplication.of(
+                        CODECS,
+                        StateStore.get(system).recording(new SharingMachine<>(new Alarms()))))
             .nodes(1)
             .settings(
                 "raft-actors { node { partitions = 1, eager-partitions = 0 }, sleep.after = 200ms"
@@ -114,7 +108,6 @@ class ScheduledCommandsTest {
       assertThat(partitions.ids()).hasSize(2);
       setAlarms(cluster, 1_002);
       cluster.kill(id);
-      records.set(false);
       cluster.start(id);
 
       await().atMost(LONG).until(() -> arrived.size() == 3 * SOON);

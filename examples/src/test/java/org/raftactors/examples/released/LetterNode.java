@@ -100,7 +100,7 @@ final class LetterNode implements AutoCloseable {
   static RaftApplication<String, String, String> application(StateStore rows) {
     return RaftApplication.of(
         new Codecs<>(TEXT, TEXT, TEXT).withKeys(command -> command.split(" ", 2)[0], key -> key),
-        rows.factory(new Letters()));
+        rows.recording(new Letters()));
   }
 
   private static String keyOf(int partition) {

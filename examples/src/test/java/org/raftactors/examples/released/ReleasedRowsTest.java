@@ -100,6 +100,6 @@ class ReleasedRowsTest {
   }
 
   private TicketNode start() throws Exception {
-    return new TicketNode(directory, system -> StateStore.get(system).factory(new Desks()));
+    return new TicketNode(directory, system -> StateStore.get(system).recording(new Desks()));
   }
 }

@@ -14,9 +14,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
 import org.raftactors.examples.embedding.Balances;
 import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.state.DiskSimulation;
@@ -40,6 +44,26 @@ class SimulationLogTest {
         }
       };
 
+  private static final class Throwing implements StateMachine<String, String, String> {
+    @Override
+    public String apply(ApplyContext context, String command) {
+      throw new IllegalStateException("a bug of this application");
+    }
+
+    @Override
+    public String query(String query) {
+      return "";
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      return SnapshotView.of(new byte[0]);
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {}
+  }
+
   @BeforeEach
   void listen() {
     log.list = new CopyOnWriteArrayList<>();
@@ -54,18 +78,22 @@ class SimulationLogTest {
 
   @Test
   void passingSimulation_logsNoStackTrace() {
-    assertThat(deposits(1, () -> {}).seeds(1, 5).run().restarts()).isPositive();
+    assertThat(deposits(() -> {}).seeds(1, 5).run().restarts()).isPositive();
 
     assertThat(stackTraces()).isEmpty();
   }
 
   @Test
   void failingSimulation_showsWhereItsMachineThrew() {
-    var overflowing = deposits(Long.MAX_VALUE, () -> {}).operations(2).faults().seed(1);
+    var codecs = new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT);
+    var simulation =
+        StateMachineSimulation.of(
+            codecs, Throwing::new, (random, number) -> Operation.command("a"));
 
-    assertThatThrownBy(overflowing::run).isInstanceOf(SimulationFailure.class);
+    assertThatThrownBy(simulation.operations(2).faults().seed(1)::run)
+        .isInstanceOf(SimulationFailure.class);
 
-    assertThat(stackTraces()).anyMatch(trace -> trace.contains("Balances.apply"));
+    assertThat(stackTraces()).anyMatch(trace -> trace.contains("Throwing.apply"));
   }
 
   @Test
@@ -79,7 +107,7 @@ class SimulationLogTest {
               .join();
         };
 
-    deposits(1, logging).operations(1).faults().seed(1).run();
+    deposits(logging).operations(1).faults().seed(1).run();
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getMessage)
@@ -99,16 +127,16 @@ class SimulationLogTest {
         .toList();
   }
 
-  private static StateMachineSimulation<?, ?, ?, ?> deposits(long amount, Runnable inTheRun) {
+  private static StateMachineSimulation<?, ?, ?, ?> deposits(Runnable inTheRun) {
     var codecs =
         new Codecs<>(CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
             .withKeys(Deposit::account, account -> account);
-    return DiskSimulation.of(
+    return DiskSimulation.recording(
         codecs,
         new Balances(),
         (random, number) -> {
           inTheRun.run();
-          return Operation.command(new Deposit("alice", amount));
+          return Operation.command(new Deposit("alice", 1));
         });
   }
 }

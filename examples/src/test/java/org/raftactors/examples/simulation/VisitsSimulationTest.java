@@ -29,13 +29,11 @@ class VisitsSimulationTest {
         new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT)
             .withKeys(page -> page, page -> page);
 
-    String note(ApplyContext context) {
-      return context.timestamp().toString();
-    }
-
     @Override
     public String apply(ApplyContext context, String page, DiskState state) {
-      state.of(page).put("visit " + query(page, state), PlainCodecs.TEXT, note(context));
+      state
+          .of(page)
+          .put("visit " + query(page, state), PlainCodecs.TEXT, context.timestamp().toString());
       return query(page, state);
     }
 
@@ -48,7 +46,7 @@ class VisitsSimulationTest {
   @Test
   void visits_areCounted_despiteAnyFault() {
     SimulationReport report =
-        DiskSimulation.of(
+        DiskSimulation.recording(
                 Visits.CODECS,
                 new Visits(),
                 (random, number) -> {
@@ -66,30 +64,6 @@ class VisitsSimulationTest {
   }
 
   @Test
-  void nonDeterministicRow_isFound_whenNoAnswerShowsIt() {
-    Visits numbering =
-        new Visits() {
-          private int notes;
-
-          @Override
-          String note(ApplyContext context) {
-            return "note " + ++notes;
-          }
-        };
-    var simulation =
-        DiskSimulation.of(Visits.CODECS, numbering, (random, number) -> Operation.command("home"))
-            .operations(3)
-            .faults()
-            .withoutSnapshots()
-            .seed(1);
-
-    assertThatThrownBy(simulation::run)
-        .isInstanceOf(SimulationFailure.class)
-        .hasMessageContaining("replicasAgree")
-        .hasMessageContaining("home/visit 0=note ");
-  }
-
-  @Test
   void commandThatTouchesASecondKey_isNamed_whenNoAnswerShowsIt() {
     Visits withTotals =
         new Visits() {
@@ -102,8 +76,7 @@ class VisitsSimulationTest {
 
     assertThatThrownBy(() -> splitAndMerge(withTotals, Operation::command))
         .isInstanceOf(SimulationFailure.class)
-        .hasMessageContaining("splitsAndMerges: a request touches a second key: the command 'page")
-        .hasMessageContaining("touches the key \"totals\"");
+        .hasMessageContaining("touches the second key \"totals\"");
   }
 
   @Test
@@ -123,13 +96,12 @@ class VisitsSimulationTest {
 
     assertThatThrownBy(() -> splitAndMerge(withPrefix, Operation::query))
         .isInstanceOf(SimulationFailure.class)
-        .hasMessageContaining("splitsAndMerges: a request touches a second key: the query 'page")
-        .hasMessageContaining("touches the key \"pages/page ");
+        .hasMessageContaining("touches the second key \"pages/page ");
   }
 
   private static void splitAndMerge(
       Visits visits, Function<String, Operation<String, String>> request) {
-    DiskSimulation.of(
+    DiskSimulation.recording(
             Visits.CODECS,
             visits,
             (random, number) -> {

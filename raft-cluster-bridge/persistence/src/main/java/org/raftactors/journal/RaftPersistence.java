@@ -127,6 +127,6 @@ public final class RaftPersistence {
    */
   public static List<NamedApplication<?, ?, ?>> applicationsForReplay(StateStore temporary) {
     return List.of(
-        Modes.forReplay(temporary.factory(new JournalMachine())), LeaseMachine.APPLICATION);
+        Modes.forReplay(temporary.recording(new JournalMachine())), LeaseMachine.APPLICATION);
   }
 }

@@ -13,7 +13,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A node in the wrong mode does not start, and changes nothing. */
 @Tag("release")
@@ -29,7 +29,7 @@ class ChangedModeTest {
       await(new Entity(one.system(1), "a").persist("kept"));
 
       one.start(1, MODE + "beside");
-      var machines = StateStore.get(one.system(1)).factory(new JournalMachine());
+      var machines = UnrecordedRows.factory(one.system(1), new JournalMachine());
       var named = List.of(RaftPersistence.application(one.system(1)), RaftLease.application());
       var main = RaftApplication.of(JournalMachine.CODECS, machines);
       assertThatThrownBy(() -> await(one.node(1).start(main, named)))

@@ -38,7 +38,7 @@ import org.raftactors.cluster.fixtures.Certificates;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.testing.Entity;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** An application on one process, as a developer or a test runs it. */
@@ -136,7 +136,7 @@ class OneProcessTest {
   @Test
   void ownApplication_isToldOfTheModeBeside() {
     ActorSystem<Void> system = startNode(DEVELOPMENT);
-    var machines = StateStore.get(system).factory(new JournalMachine());
+    var machines = UnrecordedRows.factory(system, new JournalMachine());
 
     assertThatThrownBy(
             () ->
@@ -159,7 +159,7 @@ class OneProcessTest {
     assertThatThrownBy(() -> await(lease.acquire()))
         .hasMessageContainingAll("node has not started", "raft-persistence.conf");
 
-    var machines = StateStore.get(system).factory(new JournalMachine());
+    var machines = UnrecordedRows.factory(system, new JournalMachine());
     await(RaftNode.get(system).start(RaftApplication.of(JournalMachine.CODECS, machines)));
 
     assertThatThrownBy(() -> await(lease.acquire()))

@@ -55,7 +55,7 @@ import org.raftactors.fixtures.Retry;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 import org.raftactors.statements.Cells.Edit;
 import org.raftactors.statements.Cells.Kind;
 
@@ -458,7 +458,7 @@ class ReadModelTest {
         3,
         records
             ? Cells.application(system)
-            : RaftApplication.of(Cells.CODECS, StateStore.get(system).factory(new Cells())));
+            : RaftApplication.of(Cells.CODECS, UnrecordedRows.factory(system, new Cells())));
   }
 
   private RaftClient<Edit, String, String> restart(JournalNodes nodes) {

@@ -78,12 +78,7 @@ class DiskSimulationTest {
   }
 
   @Test
-  void determinism_isStillDemanded_withoutRecordingOrOnRequest() {
-    var bare = DiskSimulation.of(Scripted.CODECS, new Scripted(), load("a uuid"));
-
-    assertThatThrownBy(bare.operations(2).faults().withoutSnapshots()::run)
-        .hasMessageStartingWith("seed 1 violates replicasAgree")
-        .hasMessageContaining("The applied commands were:\n  'a uuid' -> ");
+  void determinism_isDemanded_onRequest() {
     assertThatThrownBy(recording("a uuid").operations(2).faults().deterministicApply()::run)
         .hasMessageStartingWith("seed 1 fails after these commands:")
         .hasMessageContainingAll("'a uuid' -> ", "violates deterministicApply");

@@ -25,6 +25,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.state.store.UnrecordedRows;
 
 @Tag("long")
 class StateStoreTest {
@@ -45,7 +46,8 @@ class StateStoreTest {
       assertThat(StateStore.get(Adapter.toTyped(first))).isSameAs(store);
       assertThat(directory).isEmptyDirectory();
       store.close();
-      StateMachine<String, String, String> machine = store.factory(new Echo()).create(REPLICA);
+      StateMachine<String, String, String> machine =
+          UnrecordedRows.factory(first, new Echo()).create(REPLICA);
       machine.endBatch(7);
       machine.close();
       assertThat(Monitor.get(Adapter.toTyped(first)).stateStore().orElseThrow().directory())
@@ -56,7 +58,7 @@ class StateStoreTest {
 
     ActorSystem second = system("");
     try {
-      var machine = StateStore.get(second).factory(new Echo()).create(REPLICA);
+      var machine = UnrecordedRows.factory(second, new Echo()).create(REPLICA);
       long index = machine.durableIndex();
       machine.close();
       assertThat(index).isEqualTo(7);
@@ -74,7 +76,7 @@ class StateStoreTest {
     for (ReplicaContext replica : List.of(REPLICA, other, REPLICA)) {
       ActorSystem system = system(setting);
       try {
-        var machine = StateStore.get(system).factory(new Echo()).create(replica);
+        var machine = UnrecordedRows.factory(system, new Echo()).create(replica);
         found.add(machine.durableIndex());
         machine.endBatch(machine.durableIndex() + 7);
         machine.close();
@@ -90,7 +92,7 @@ class StateStoreTest {
   void temporaryStore_beginsEmptyEachTimeAndLeavesNoFile() throws Exception {
     try (StateStore store = StateStore.temporary(directory)) {
       for (int i = 0; i < 2; i++) {
-        StateMachine<String, String, String> machine = store.factory(new Echo()).create(REPLICA);
+        StateMachine<String, String, String> machine = store.recording(new Echo()).create(REPLICA);
         assertThat(machine.durableIndex()).isZero();
         machine.endBatch(7);
         machine.close();
@@ -103,7 +105,7 @@ class StateStoreTest {
   @Test
   void temporaryStore_refusesAPartitionWithoutItsKeySpace() {
     try (StateStore store = StateStore.temporary(directory)) {
-      var factory = store.factory(new Echo());
+      var factory = store.recording(new Echo());
 
       assertThatThrownBy(() -> factory.create(PARTITION)).hasMessageContaining("ReplicaContext");
       assertThatThrownBy(() -> factory.createTemporary(PARTITION))
@@ -115,7 +117,7 @@ class StateStoreTest {
   void temporaryStore_usesTheKeySpaceOfEachReplica() throws Exception {
     try (StateStore store = StateStore.temporary(directory)) {
       for (KeySpace keys : List.of(new KeySpace(2), new KeySpace(3))) {
-        var machine = store.factory(new Echo()).create(ReplicaContext.of(REPLICA.spec(), keys));
+        var machine = store.recording(new Echo()).create(ReplicaContext.of(REPLICA.spec(), keys));
         assertThatCode(() -> machine.split(new KeyRange(keys, 1, 2)).close())
             .doesNotThrowAnyException();
         machine.close();

@@ -40,6 +40,9 @@ final class RowJudge {
    */
   private static final byte RECORD = 1;
 
+  /** The first byte of a row's name. The next four bits are zero in a row of the application. */
+  private static final byte ROW = 2;
+
   /** The name of the row with a key's value, which is the end of the row's name in the database. */
   private static final byte VALUE = 'v';
 
@@ -145,7 +148,7 @@ final class RowJudge {
           if (name[0] == RECORD) {
             String replica = new String(name, StandardCharsets.UTF_8);
             records.add(Long.parseLong(replica.split("\\|", -1)[1]));
-          } else if (name[name.length - 1] == VALUE) {
+          } else if (name[0] == ROW && name[1] >> 4 == 0 && name[name.length - 1] == VALUE) {
             values++;
           }
         }

@@ -8,7 +8,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.wallet.Wallet;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** A node of the first service without its HTTP server, for the project's tools. */
 public final class WalletNode {
@@ -26,7 +26,7 @@ public final class WalletNode {
         system,
         records
             ? Wallet.application(system)
-            : RaftApplication.of(Wallet.CODECS, StateStore.get(system).factory(new Wallet())));
+            : RaftApplication.of(Wallet.CODECS, UnrecordedRows.factory(system, new Wallet())));
   }
 
   /** Starts the node with another state machine for the wallet's commands, and waits for that. */

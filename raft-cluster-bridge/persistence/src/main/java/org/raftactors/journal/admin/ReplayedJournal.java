@@ -33,7 +33,7 @@ final class ReplayedJournal implements StateMachineFactory<Command, Query, Answe
     } else if (store == null) {
       store = StateStore.temporary(Path.of(System.getProperty("java.io.tmpdir")));
     }
-    return store.factory(new JournalMachine()).create(replica);
+    return store.recording(new JournalMachine()).create(replica);
   }
 
   @Override

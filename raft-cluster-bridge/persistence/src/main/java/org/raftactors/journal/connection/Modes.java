@@ -15,7 +15,7 @@ import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.machine.Query;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Finds the way to the journal in each mode. */
 public final class Modes {
@@ -88,7 +88,7 @@ public final class Modes {
   private static RaftApplication<Command, Query, Answer> application(ActorSystem<?> system) {
     Leftovers.refuseNewJournal(system.settings().config());
     return RaftApplication.of(
-        JournalMachine.CODECS, StateStore.get(system).factory(Sweepers.of(system).machine()));
+        JournalMachine.CODECS, UnrecordedRows.factory(system, Sweepers.of(system).machine()));
   }
 
   private static JournalCluster remote(

@@ -170,7 +170,8 @@ class ArchivedJournalTest {
     try (StateStore temporary = StateStore.temporary(directory)) {
       var bytes = new ByteArrayOutputStream();
       var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-      var main = RaftApplication.of(JournalMachine.CODECS, temporary.factory(new JournalMachine()));
+      var main =
+          RaftApplication.of(JournalMachine.CODECS, temporary.recording(new JournalMachine()));
       AdminTool tool = new AdminTool("admin", "NODES", "");
       tool.withApplications(main, List.of()).run(restore("latest"), out, out);
       assertThat(bytes.toString(StandardCharsets.UTF_8)).contains("the named application 'pekko-");

@@ -36,7 +36,7 @@ import org.raftactors.fixtures.FileTrees;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 import org.raftactors.testkit.ports.FreePorts;
 import scala.jdk.javaapi.FutureConverters;
 
@@ -68,7 +68,7 @@ public final class JournalNodes implements AutoCloseable {
   private Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> main =
       system ->
           RaftApplication.of(
-              JournalMachine.CODECS, StateStore.get(system).factory(new JournalMachine()));
+              JournalMachine.CODECS, UnrecordedRows.factory(system, new JournalMachine()));
 
   private JournalNodes(
       Config settings, Function<ActorSystem<Void>, List<NamedApplication<?, ?, ?>>> named) {

@@ -43,7 +43,7 @@ final class Balances implements DiskMachine<Balances.Deposit, String, Long> {
   static void run() throws Exception {
     var builder =
         TestCluster.builderPerSystem(
-            system -> RaftApplication.of(CODECS, StateStore.get(system).factory(new Balances())));
+            system -> RaftApplication.of(CODECS, StateStore.get(system).recording(new Balances())));
     try (TestCluster cluster = builder.start()) {
       var client = cluster.remote().client(CODECS);
       deposit(client, "first", 100);

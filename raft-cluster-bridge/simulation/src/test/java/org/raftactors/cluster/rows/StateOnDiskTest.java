@@ -17,12 +17,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.nodesim.resources.SmallSteps;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.state.DiskSimulation;
 import org.raftactors.state.simulation.Inspected;
 import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.state.storage.Fault;
 import org.raftactors.state.storage.MemoryDisk;
 import org.raftactors.testkit.Feature;
+import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
@@ -50,15 +50,22 @@ class StateOnDiskTest {
     @Override
     public void run() {
       playShortRuns(1, 60);
-      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.carelessLoad()))
-          .faults(FAILING_DISKS)
-          .seeds(1, 20)
-          .run();
+      checked(unrecorded(Shelves.carelessLoad())).faults(FAILING_DISKS).seeds(1, 20).run();
     }
   }
 
+  /** Every replica runs each command, as in the journal and in a replay of bare commands. */
+  private static StateMachineSimulation<
+          String, String, String, StateMachine<String, String, String>>
+      unrecorded(LoadGenerator<String, String> load) {
+    var inspected = new Inspected<>(new Shelves());
+    return StateMachineSimulation.withNodeStorage(
+            Shelves.CODECS, seed -> new SimulatedStore<>(inspected, seed), load)
+        .replicasAgree(inspected::rowsOf);
+  }
+
   private static void playShortRuns(long firstSeed, int seeds) {
-    checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
+    checked(unrecorded(Shelves.load(true)))
         .faults(CRASHES, FAILING_DISKS)
         .operations(40)
         .splitsAndMerges()
@@ -86,9 +93,7 @@ class StateOnDiskTest {
    */
   private static void playWithSmallSteps(long seed) {
     boolean hasSingleKeys = seed % 2 == 0;
-    var plain =
-        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.wideLoad(hasSingleKeys)))
-            .seeds(seed, 1);
+    var plain = checked(unrecorded(Shelves.wideLoad(hasSingleKeys))).seeds(seed, 1);
     if (seed % 8 > 1) {
       Randoms randoms = new Randoms(seed);
       Map<String, Integer> values = new ConcurrentHashMap<>();
@@ -128,10 +133,7 @@ class StateOnDiskTest {
   @Test
   void rowsOfSingleKeys_surviveFaultsSplitsAndMerges() {
     SimulationReport report =
-        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
-            .using(Feature.values())
-            .splitsAndMerges()
-            .run();
+        checked(unrecorded(Shelves.load(true))).using(Feature.values()).splitsAndMerges().run();
 
     assertThat(report.committed()).isPositive();
     assertThat(report.restored()).isPositive();
@@ -164,7 +166,7 @@ class StateOnDiskTest {
 
   @Test
   void seed_repeatsItsRun() {
-    var simulation = DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(false)).seed(3);
+    var simulation = unrecorded(Shelves.load(false)).seed(3);
 
     assertThat(simulation.run().trace()).isNotEmpty().isEqualTo(simulation.run().trace());
   }

@@ -69,7 +69,7 @@ class OtherKindOfStateTest {
     RaftApplication<String, String, String> application =
         onDisk ? RaftApplication.of(Register.APPLICATION.codecs(), rows) : Register.APPLICATION;
     var running = cluster.up("n1", application, "raft-actors.node.partitions = 1");
-    rows.real.complete(StateStore.get(running.system()).factory(new DiskRegister()));
+    rows.real.complete(StateStore.get(running.system()).recording(new DiskRegister()));
     done(running.started());
     return running.node();
   }

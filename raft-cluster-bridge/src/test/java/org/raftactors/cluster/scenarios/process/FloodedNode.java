@@ -39,7 +39,7 @@ import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** The program of {@link FullHeapTest}. Each line on stdin names a load, and gets one answer. */
 final class FloodedNode implements DiskMachine<String, String, byte[]> {
@@ -58,7 +58,7 @@ final class FloodedNode implements DiskMachine<String, String, byte[]> {
   private FloodedNode(ActorSystem<Void> system) {
     this.system = system;
     var application =
-        RaftApplication.of(new Codecs<>(TEXT, TEXT, BYTES), StateStore.get(system).factory(this));
+        RaftApplication.of(new Codecs<>(TEXT, TEXT, BYTES), UnrecordedRows.factory(system, this));
     RaftNode.get(system).start(application).toCompletableFuture().join();
     client = RaftNode.get(system).client(application);
     Duration often = Duration.ofMillis(20);

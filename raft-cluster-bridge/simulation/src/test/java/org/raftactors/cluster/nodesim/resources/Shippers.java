@@ -29,7 +29,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.resources.Freight.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** The clients of the {@link Freight}: each node, and one process without replicas. */
 public final class Shippers implements HeavyRun.Workload {
@@ -76,7 +76,7 @@ public final class Shippers implements HeavyRun.Workload {
                   at.process().heap().handles(order.resultBytes());
                 }));
     var application =
-        RaftApplication.of(Freight.CODECS, StateStore.get(at.system()).factory(freight));
+        RaftApplication.of(Freight.CODECS, UnrecordedRows.factory(at.system(), freight));
     CompletionStage<Started> started = at.node().start(application);
     all.add(
         new Shipper(

@@ -24,6 +24,7 @@ import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.store.UnrecordedRows;
 
 /** Makes the state machines of a process with its real {@link StateStore}, and watches them. */
 public record DiskLedgers(
@@ -55,7 +56,7 @@ public record DiskLedgers(
     StateStore store = StateStore.get(system.get());
     Opaque code = new Opaque(Optional.of(ledger));
     if (!hasBuilds || Switch.usesFactory(system.get())) {
-      return store.factory(code);
+      return UnrecordedRows.factory(system.get(), code);
     }
     Optional<Calls<String>> handlers = Build.of(machine).handlers();
     return handlers.isPresent() ? store.recording(code, handlers.get()) : store.recording(code);
