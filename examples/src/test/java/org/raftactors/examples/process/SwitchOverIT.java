@@ -40,9 +40,9 @@ import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
- * A ledger of release 0.4.0 switches to recording and back, under load. Each payer retries a
- * payment of one cent until it is answered, and never gets money. So the number of a payment says
- * what its answer must be, however often it is retried.
+ * A ledger of release 0.8.0 without recording is upgraded node by node and goes back, under load.
+ * Each payer retries a payment of one cent until it is answered, and never gets money. So the
+ * number of a payment says what its answer must be, however often it is retried.
  */
 @Tag("release")
 @Tag("upgrades")
@@ -54,8 +54,8 @@ class SwitchOverIT {
       Path.of("target", "process-tests", "SwitchOverIT").toAbsolutePath();
 
   private enum Build {
+    /** Release 0.8.0 with its {@code StateStore.factory}. */
     RELEASED,
-    FACTORY,
     RECORDING
   }
 
@@ -71,7 +71,6 @@ class SwitchOverIT {
   private final ScheduledExecutorService load = Executors.newScheduledThreadPool(PAYERS);
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private volatile boolean sawLevelNotRaised;
 
   SwitchOverIT() throws IOException {}
 
@@ -84,19 +83,18 @@ class SwitchOverIT {
   @Test
   void releasedService_keepsMoneyAndAnswers_whenItSwitchesToRecordingAndBack() throws Exception {
     beginWithTheRelease();
-    recordTooEarly();
     finishTheSwitch();
 
     trapLeader(0);
     awaitPayments(); // Only another leader can answer the trapped payer.
     kill(0);
-    start(0, Build.FACTORY);
+    start(0, Build.RELEASED);
     awaitService();
     trapLeader(1);
     kill(1);
-    start(1, Build.FACTORY);
+    start(1, Build.RELEASED);
     awaitService();
-    restart(2, Build.FACTORY);
+    restart(2, Build.RELEASED);
 
     assertThat(admin(FINISH)).contains("not known to record on [n0, n1, n2]", "exit 1");
     checkTheMoney();
@@ -116,34 +114,10 @@ class SwitchOverIT {
     awaitService();
   }
 
-  /** Release 0.4.0 waits at a record for ever, so it could not serve as the leader afterwards. */
-  private void recordTooEarly() throws Exception {
-    restart(1, Build.FACTORY);
-    stop(0);
-    start(0, Build.RECORDING);
-    awaitStart(0);
-    sawLevelNotRaised = false;
-    awaiting("a rejection by the recording leader").until(() -> lead(0) && sawLevelNotRaised);
-    leaveRejectingLeader();
-    awaitReadiness();
-    awaitPayments(this::leaveRejectingLeader);
-    assertThat(succeed("nodes")).contains("level of the cluster: 5");
-    assertThat(admin(FINISH)).contains("needs release 0.5.0", "exit 1");
-    assertThat(LOGS.resolve("n0.log")).content().containsOnlyOnce("purge --finish-switch");
-  }
-
-  /** On a busy machine, n0 may become the leader again, and would then reject payments for ever. */
-  private void leaveRejectingLeader() {
-    if (sawLevelNotRaised) {
-      succeed("transfer 1 --to n2");
-      succeed("transfer 2 --to n2");
-      sawLevelNotRaised = false;
-    }
-  }
-
   private void finishTheSwitch() throws Exception {
+    restart(0, Build.RECORDING);
     restart(2, Build.RECORDING);
-    for (int leader = 0; leader < 2; leader++) { // Both factories take turns on the same ids.
+    for (int leader = 0; leader < 2; leader++) { // Both releases take turns on the same ids.
       succeed("transfer " + ask("partition/a0") + " --to n" + leader);
       awaitPayments();
     }
@@ -210,9 +184,7 @@ class SwitchOverIT {
         paid.set(payer, next);
       }
     } catch (IOException e) {
-      if (e.toString().contains("level")) {
-        sawLevelNotRaised = true;
-      }
+      // The next turn retries the payment.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -233,17 +205,9 @@ class SwitchOverIT {
   }
 
   private void awaitPayments() {
-    awaitPayments(() -> {});
-  }
-
-  private void awaitPayments(Runnable meanwhile) {
     int[] before = IntStream.range(0, PAYERS).map(paid::get).toArray();
     awaiting("payments of all payers")
-        .until(
-            () -> {
-              meanwhile.run();
-              return IntStream.range(0, PAYERS).allMatch(i -> paid.get(i) > before[i] + 1);
-            });
+        .until(() -> IntStream.range(0, PAYERS).allMatch(i -> paid.get(i) > before[i] + 1));
     assertThat(wrongAnswers).isEmpty();
   }
 
@@ -295,9 +259,9 @@ class SwitchOverIT {
         build == Build.RELEASED
             ? String.join(
                 File.pathSeparator,
-                EarlierRelease.FOURTH.classPath(),
+                EarlierRelease.EIGHTH.classPath(),
                 "target/test-classes",
-                EarlierRelease.FOURTH.examples().toString())
+                EarlierRelease.EIGHTH.examples().toString())
             : System.getProperty("java.class.path");
     Path own = Files.createDirectories(directory.resolve("process-" + node));
     List<String> line = new ArrayList<>();

@@ -3,6 +3,7 @@ package org.raftactors.examples.process;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.ReadLevel;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
@@ -24,7 +26,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /**
- * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.4.0.
+ * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.8.0.
  */
 public final class SwitchingMember {
 
@@ -52,13 +54,13 @@ public final class SwitchingMember {
   private SwitchingMember() {}
 
   /** Takes its HTTP port, and whether it records. */
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ledger");
     StateStore store = StateStore.get(system);
     var factory =
         Boolean.parseBoolean(arguments[1])
             ? store.recording(new Machine())
-            : store.factory(new Machine());
+            : factoryOfTheRelease(store);
     var application = RaftApplication.of(LedgerMember.CODECS, factory);
     RaftNode node = RaftNode.get(system);
     node.start(application).toCompletableFuture().join();
@@ -95,6 +97,14 @@ public final class SwitchingMember {
     server.setExecutor(Executors.newCachedThreadPool());
     server.createContext("/", exchange -> serve(routes, exchange));
     server.start();
+  }
+
+  /** Only the libraries of the release have this method. */
+  @SuppressWarnings("unchecked")
+  private static StateMachineFactory<Order, String, Long> factoryOfTheRelease(StateStore store)
+      throws ReflectiveOperationException {
+    Method factory = StateStore.class.getMethod("factory", DiskMachine.class);
+    return (StateMachineFactory<Order, String, Long>) factory.invoke(store, new Machine());
   }
 
   private static void serve(Function<String[], Object> routes, HttpExchange exchange)

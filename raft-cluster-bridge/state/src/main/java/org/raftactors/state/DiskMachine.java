@@ -12,9 +12,9 @@ import org.raftactors.ApplyContext;
  * includes the fields of the objects that it holds, if their classes are in its package or below
  * it. Declare a field as {@code transient} if no row or result depends on it, as with a metric.
  *
- * <p>With {@link StateStore#recording}, only the leader runs a command, and there are two rules:
- * touch only the rows of the command's key, and have no effect outside the rows. {@link
- * StateStore#factory} has further rules.
+ * <p>Only the leader runs a command, and {@linkplain StateStore#recording records} its outcome.
+ * There are two rules: touch only the rows of the command's key, and have no effect outside the
+ * rows.
  *
  * <p>The snapshots of a {@code DiskMachine} and of a state on the heap have different formats, so a
  * cluster cannot change from one kind to the other. A replica that is given a snapshot of the other
@@ -35,13 +35,12 @@ import org.raftactors.ApplyContext;
 public interface DiskMachine<C, Q, R> {
 
   /**
-   * Runs a command, which sees what all earlier commands have written, and its own writes. With
-   * {@link StateStore#recording}, this happens before the commit, so a command may run twice or in
-   * vain. Its writes count only if that run is committed.
+   * Runs a command, which sees what all earlier commands have written, and its own writes. This
+   * happens before the commit, so a command may run twice or in vain. Its writes count only if that
+   * run is committed.
    *
-   * <p>An exception then undoes the request, which is rejected as {@code command-failed}. With
-   * {@link StateStore#factory}, an exception stops the replica. Let the exceptions of {@link
-   * DiskState} and {@link Rows} pass, since the library handles them.
+   * <p>An exception then undoes the request, which is rejected as {@code command-failed}. Let the
+   * exceptions of {@link DiskState} and {@link Rows} pass, since the library handles them.
    *
    * <p>A result that refuses the command does not undo what the command has written. A failed read
    * of the disk is a {@link org.raftactors.StorageFailure}. It never becomes a result, even if this

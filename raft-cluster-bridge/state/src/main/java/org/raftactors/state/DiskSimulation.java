@@ -11,12 +11,7 @@ import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.StateMachineSimulation;
 
-/**
- * Tests a {@link DiskMachine} in a {@link StateMachineSimulation}.
- *
- * <p>Simulate the mode that you deploy: {@link #recording} for {@link StateStore#recording}, and
- * {@link #of} for {@link StateStore#factory}.
- */
+/** Tests a {@link DiskMachine} in a {@link StateMachineSimulation}. */
 public final class DiskSimulation {
 
   private DiskSimulation() {}
@@ -31,8 +26,25 @@ public final class DiskSimulation {
    * and in any order that a cluster allows. With {@link org.raftactors.testkit.Fault#CLOCKS}, time
    * also leaps by up to 30 days, so that callers race with scheduled commands. {@link
    * StateMachineSimulation#atRest} judges each play, and a failure shrinks to the commands that it
-   * needs. Each load then runs on three replicas, with the stores, faults and checks that {@link
-   * #of} describes. The report counts only these runs.
+   * needs. Each load then runs on three replicas with all faults. The report counts only these
+   * runs.
+   *
+   * <p>Each simulated node has a state store in memory, which runs the same code as {@link
+   * StateStore} above RocksDB, and writes no files. The store forgets its newest batches in a
+   * crash, and may be full or damaged, or fail single reads and writes. A second replica, which
+   * mostly sleeps, shares each store and checks its own rows.
+   *
+   * <p>The replicas deliver the commands of {@link Rows#send} with the real relay, and a run ends
+   * only when no message waits. {@link StateMachineSimulation#atRest} can then check the sum of a
+   * ledger. The simulation has one partition, and no bound on the waiting messages. A run that uses
+   * {@link Rows#schedule} ends by skipping a year three times. Each time, the due commands arrive,
+   * and the commands that they schedule wait for the next time.
+   *
+   * <p>The check {@link StateMachineSimulation#replicasAgree()} is on. It compares all rows besides
+   * the answers, and so do the checks that you add. {@link
+   * StateMachineSimulation#splitsAndMerges()} demands that rows and results depend only on the
+   * commands of their own key. So it does not suit a state machine that stores or returns the value
+   * of {@link DiskState#clock}, or the keys that {@link DiskState#keys} lists.
    *
    * <p>The check {@code rules} fails if a request touches a second key that it has not listed, if
    * it throws an {@link AssertionError}, if {@link Rows} refuses one of its calls, or if a result
@@ -103,47 +115,6 @@ public final class DiskSimulation {
             inspected,
             () -> Objects.requireNonNull(calls.get(), "the supplier must return Calls").kinds());
     return StateMachineSimulation.withNodeStorage(codecs, stores, load)
-        .replicasAgree(inspected::rowsOf);
-  }
-
-  /**
-   * Makes a simulation in which every replica runs each command, as with {@link
-   * StateStore#factory}. The machine must be deterministic, and an exception fails the run.
-   *
-   * <p>The simulation has three replicas and all faults. Each simulated node has a state store in
-   * memory, which runs the same code as {@link StateStore} above RocksDB. The store forgets its
-   * newest batches in a crash, and may be full or damaged, or fail single reads and writes.
-   *
-   * <p>The check {@link StateMachineSimulation#replicasAgree()} is on. It compares all rows besides
-   * the answers, and so do the checks that you add. {@link
-   * StateMachineSimulation#splitsAndMerges()} demands that rows and results depend only on the
-   * commands of their own key, so it does not suit a state machine that stores or returns the value
-   * of {@link DiskState#clock}.
-   *
-   * <p>The replicas deliver the commands of {@link Rows#send} with the real relay, and a run ends
-   * only when no message waits. {@link StateMachineSimulation#atRest} can then check the sum of a
-   * ledger. The simulation has one partition, and no bound on the waiting messages.
-   *
-   * <p>A run that uses {@link Rows#schedule} ends by skipping a year three times. Each time, the
-   * due commands arrive, and the commands that they schedule wait for the next time.
-   *
-   * <p>The check {@code splitsAndMerges()} also does not suit a state machine that stores or
-   * returns the keys that {@link DiskState#keys} lists. A second replica, which mostly sleeps,
-   * shares each store and checks its own rows. The simulation writes no files.
-   *
-   * @param codecs of the state machine
-   * @param machine serves all replicas and all seeds
-   * @param load makes what the clients do
-   * @param <C> commands
-   * @param <Q> queries
-   * @param <R> results
-   * @return a simulation to be refined and run
-   */
-  public static <C, Q, R> StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> of(
-      Codecs<C, Q, R> codecs, DiskMachine<C, Q, R> machine, LoadGenerator<C, Q> load) {
-    Inspected<C, Q, R> inspected = new Inspected<>(machine);
-    return StateMachineSimulation.withNodeStorage(
-            codecs, seed -> new SimulatedStore<>(inspected, seed), load)
         .replicasAgree(inspected::rowsOf);
   }
 }

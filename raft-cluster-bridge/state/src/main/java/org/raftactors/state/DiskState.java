@@ -12,10 +12,9 @@ public interface DiskState {
    * Gives the rows of a key. Pass the key that the request was sent with, because any other key may
    * belong to another partition, now or after a split.
    *
-   * <p>With {@link StateStore#recording}, any other key is refused, unless the request has listed
-   * it or {@link #owns} has confirmed it. If the codecs {@linkplain org.raftactors.Codecs#withKeys
-   * name no keys}, the first key that a request uses counts as its own. With {@link
-   * StateStore#factory}, only the keys of other partitions are refused.
+   * <p>Any other key is refused, unless the request has listed it or {@link #owns} has confirmed
+   * it. If the codecs {@linkplain org.raftactors.Codecs#withKeys name no keys}, the first key that
+   * a request uses counts as its own.
    *
    * <p>A refusal throws. The command then has no effect on any replica, even if it catches the
    * exception, and its proposer gets a rejection. A query is rejected in the same way. To change

@@ -16,10 +16,10 @@ import org.raftactors.Codec;
  * <p>This object is valid as long as the {@link DiskState} that it came from. In a query, the
  * methods that write throw an {@link IllegalStateException}.
  *
- * <p>With {@link StateStore#recording}, {@code put}, {@code send} and {@code schedule} read back
- * what a {@link org.raftactors.CborCodec} has written. If the value is unreadable or changed, they
- * throw an {@link IllegalArgumentException}, and the command fails even if it catches that. The
- * same happens if the codecs name another key for a message than its target.
+ * <p>The methods {@code put}, {@code send} and {@code schedule} read back what a {@link
+ * org.raftactors.CborCodec} has written. If the value is unreadable or changed, they throw an
+ * {@link IllegalArgumentException}, and the command fails even if it catches that. The same happens
+ * if the codecs name another key for a message than its target.
  */
 public interface Rows {
 
@@ -82,7 +82,7 @@ public interface Rows {
    * Writes a row, and replaces an earlier value.
    *
    * @param name the row's name
-   * @param codec encodes the value; without recording, it must give the same bytes on every replica
+   * @param codec encodes the value
    * @param value the value
    * @param <T> the type of the value
    * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
@@ -94,7 +94,7 @@ public interface Rows {
    * Writes a row whose name is a text, and replaces an earlier value.
    *
    * @param name the row's name
-   * @param codec encodes the value; without recording, it must give the same bytes on every replica
+   * @param codec encodes the value
    * @param value the value
    * @param <T> the type of the value
    * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
@@ -177,32 +177,28 @@ public interface Rows {
    *   <li>{@code message-too-large}: the message weighs more than 64 KiB. Its weight is the size of
    *       the encoded command, two bytes for each character of both keys, and 128 bytes more.
    *   <li>{@code message-backlog-full}: the messages that wait in this partition for the target's
-   *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. Without recording,
-   *       the first condition is enough for a stalled pair. With recording, the messages of stalled
-   *       pairs count only for their own target, where the bound is about 32 MiB, or 64 KiB if this
-   *       pair is stalled. A command that a key or a timer has sent may always send.
+   *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. The messages of
+   *       stalled pairs count only for their own target, where the bound is about 32 MiB, or 64 KiB
+   *       if this pair is stalled. A command that a key or a timer has sent may always send.
    * </ul>
    *
    * <p>If the target refuses the command, for example because it touches a key of another
-   * partition, the message and all later messages to that target wait. With {@link
-   * StateStore#recording}, the message is retried automatically, and otherwise only by an operator.
-   * In a partition that was created by name, a group or a plain actor, all keys are in that
-   * partition.
+   * partition, the message and all later messages to that target wait. The message is retried
+   * automatically. In a partition that was created by name, a group or a plain actor, all keys are
+   * in that partition.
    *
    * <p>The delivery holds across restarts, changes of the leader, splits, merges and moves. An
-   * exception from the target's {@code apply} is a refusal with recording. With {@link
-   * StateStore#factory}, it stops the target's replicas, and plain actors need {@code
-   * raft-actors.partition.hosted-entries = on}.
+   * exception from the target's {@code apply} is a refusal.
    *
    * <p>Each pair of keys that has exchanged a message keeps a small row at both keys, which
-   * contains the other key. If either key has no rows of its own, a recording cluster deletes them
-   * as {@code raft-actors.background-work.forget-pairs-after} says. A stream of the target's
-   * partition has each delivered command once, but not its keys, so put the keys that a reader
-   * needs into the command.
+   * contains the other key. If either key has no rows of its own, the cluster deletes them as
+   * {@code raft-actors.background-work.forget-pairs-after} says. A stream of the target's partition
+   * has each delivered command once, but not its keys, so put the keys that a reader needs into the
+   * command.
    *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it
-   *     at once. Without recording, it must give the same bytes on every replica
+   *     at once
    * @throws IllegalStateException in a query
    */
   default void send(String to, Object command) {
@@ -231,8 +227,7 @@ public interface Rows {
    * @param time may be in the past, but not after the year 9999
    * @param command a command for this key, which weighs at most 64 KiB as a message
    * @throws IllegalArgumentException if an argument breaks its rule. Nothing is changed then
-   * @throws IllegalStateException in a query, and unless the state machine runs in {@link
-   *     StateStore#recording} or in a {@link MachineTestKit} or {@link DiskSimulation}
+   * @throws IllegalStateException in a query
    */
   default void schedule(String name, Instant time, Object command) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement schedule");
@@ -266,7 +261,7 @@ public interface Rows {
    * @return the call's id, a random UUID, which {@link #cancel} takes and the handler gets
    * @throws IllegalArgumentException if the request is too large, or this key has more than 4,096
    *     characters. Nothing is changed then
-   * @throws IllegalStateException in a query, and unless the state machine records
+   * @throws IllegalStateException in a query
    * @see StateStore#recording(DiskMachine, Calls)
    */
   default String call(Object request) {
@@ -294,7 +289,7 @@ public interface Rows {
    * @param atDeadline a command for this key, which weighs at most 64 KiB as a message
    * @return the call's id
    * @throws IllegalArgumentException if an argument breaks its rule. Nothing is changed then
-   * @throws IllegalStateException in a query, and unless the state machine records
+   * @throws IllegalStateException in a query
    */
   default String call(Object request, Instant deadline, Object atDeadline) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement call");

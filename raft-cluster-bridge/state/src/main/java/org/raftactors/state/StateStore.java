@@ -14,6 +14,7 @@ import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.store.FieldCheck;
 import org.raftactors.state.store.SharedDatabase;
 import org.raftactors.state.store.Stores;
+import org.raftactors.state.store.SystemDatabase;
 import org.raftactors.state.store.TemporaryFactory;
 
 /**
@@ -63,7 +64,7 @@ public final class StateStore implements Extension, AutoCloseable {
   private static final class Id extends AbstractExtensionId<StateStore> {
     @Override
     public StateStore createExtension(ExtendedActorSystem system) {
-      return new StateStore(Stores.of(system), false);
+      return new StateStore(SystemDatabase.of(system), false);
     }
   }
 
@@ -106,7 +107,7 @@ public final class StateStore implements Extension, AutoCloseable {
    * try (NodeData data = NodeData.open(directory);
    *     StateStore store = StateStore.temporary(scratch)) {
    *   ReplicaData replica = data.replica(data.partitionOf(account));
-   *   var factory = store.factory(new Balances());
+   *   var factory = store.recording(new Balances());
    *   long last = replica.last().index();
    *   try (var state = replica.asOfUncommitted(last, codecs.command(), factory)) {
    *     return state.query(account);
@@ -136,8 +137,11 @@ public final class StateStore implements Extension, AutoCloseable {
    * a {@code StateMachine} that wraps these state machines is not called.
    *
    * <p>Request ids and their results are rows, so only the disk bounds their number. An id normally
-   * stays for up to one and a half times its time to live. A build with {@link #factory} goes on
-   * recording until these rows have expired.
+   * stays for up to one and a half times its time to live.
+   *
+   * <p>The log may hold commands that release 0.8.0 or earlier has stored without their outcomes.
+   * Every replica runs these itself, so leave {@code apply} unchanged until {@code raft-admin purge
+   * --finish-switch} has succeeded.
    *
    * <p>This raises the cluster to format level 6. Writes are rejected as {@code level-not-raised}
    * while a node runs a release before 0.5.0. Several applications of a node may each have a
@@ -152,7 +156,7 @@ public final class StateStore implements Extension, AutoCloseable {
    *     state}
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> recording(DiskMachine<C, Q, R> machine) {
-    return make(machine, true, List.of());
+    return make(machine, List.of());
   }
 
   /**
@@ -173,30 +177,15 @@ public final class StateStore implements Extension, AutoCloseable {
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> recording(
       DiskMachine<C, Q, R> machine, Calls<? extends C> calls) {
-    return make(machine, true, Objects.requireNonNull(calls, "calls").kinds());
-  }
-
-  /**
-   * Makes a factory like {@link #recording}, except that every replica, replay and restore runs
-   * each command itself. The machine must therefore be deterministic, must never change what a
-   * command does, and must not throw. Request ids are kept on the heap.
-   *
-   * @param machine applies the commands and answers the queries of all replicas
-   * @param <C> commands
-   * @param <Q> queries
-   * @param <R> results
-   * @return the factory for the application
-   */
-  public <C, Q, R> StateMachineFactory<C, Q, R> factory(DiskMachine<C, Q, R> machine) {
-    return make(machine, false, List.of());
+    return make(machine, Objects.requireNonNull(calls, "calls").kinds());
   }
 
   private <C, Q, R> StateMachineFactory<C, Q, R> make(
-      DiskMachine<C, Q, R> machine, boolean records, List<CallKind> kinds) {
+      DiskMachine<C, Q, R> machine, List<CallKind> kinds) {
     FieldCheck.refuseState(machine);
     return temporary
         ? new TemporaryFactory<>(database, machine)
-        : new DiskMachineFactory<>(database, machine, records, kinds);
+        : new DiskMachineFactory<>(database, machine, true, kinds);
   }
 
   /**

@@ -16,7 +16,7 @@ import org.raftactors.admin.cli.PurgeCommand.NotPurged;
  * Ends the switch to recording. Once all nodes record, no leader writes a bare command. A purge
  * after that moment cuts every log behind the last bare command, and later bases include it. Each
  * node must be the same process from before the first purge to the end, since any other process may
- * have led with {@code factory}. Nothing is stored, so the verdict holds until such a build starts.
+ * have led without recording. Nothing is stored, so the verdict holds until such a build starts.
  */
 final class SwitchOver {
 

@@ -55,7 +55,7 @@ final class Call implements DiskState {
   /** Null unless the call runs on a draft. */
   private @Nullable Changes changes;
 
-  /** Null with {@code factory}, whose replays must accept whatever was committed. */
+  /** Null for a bare command, whose replays must accept whatever was committed. */
   private @Nullable ValueCheck check;
 
   /** Null unless the call runs on a draft. */
@@ -236,7 +236,8 @@ final class Call implements DiskState {
   /** Throws unless this call may schedule. A bare command could not wait for the format level. */
   long earliestSchedule() {
     writes();
-    String rule = "Rows.schedule and Rows.cancel need StateStore.recording, not StateStore.factory";
+    String rule =
+        "Rows.schedule and Rows.cancel need a recording leader, but this is a bare command";
     return earliestSchedule.get().orElseThrow(() -> new IllegalStateException(rule));
   }
 

@@ -240,7 +240,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   protected R call(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
     if (records && alarms.isFirstBareCommand()) {
       repeated.warn(
-          "{} records, but has to run a command that was logged with StateStore.factory. Leave"
+          "{} records, but has to run a command that was logged without its outcome. Leave"
               + " apply and the codecs unchanged until all nodes record, and 'raft-admin purge"
               + " --finish-switch' has succeeded",
           label);
