@@ -49,7 +49,6 @@ final class RollingUpgrade {
   private final ProcessCluster cluster;
   private final EarlierRelease release;
   private final String kind;
-  private final boolean forgetsResults;
   private final Services services;
   private final Set<NodeProcess> upgraded = new HashSet<>();
   private final Set<String> excusedErrors = new HashSet<>();
@@ -60,7 +59,6 @@ final class RollingUpgrade {
     this.cluster = cluster;
     this.release = release;
     this.kind = kind;
-    this.forgetsResults = release == EarlierRelease.THIRD && !kind.isEmpty();
     this.services = new Services(cluster);
   }
 
@@ -263,11 +261,7 @@ final class RollingUpgrade {
                 .until(
                     () -> cluster.client.post(node, "/kv/total/add", "{\"by\":1}", id),
                     each -> each.status() == 200 || each.status() == 410);
-        // On disk, release 0.3.0 forgets results at a restart. The next sum still shows a doubled
-        // add.
-        if (!forgetsResults || reply.status() == 200) {
-          assertThat(reply.body()).as("%s through %s", id, node).contains("\"value\":" + i + ",");
-        }
+        assertThat(reply.body()).as("%s through %s", id, node).contains("\"value\":" + i + ",");
       }
     }
   }

@@ -62,7 +62,6 @@ class LimitsPageTest {
       | Request of a call, and the key that calls | {NewCalls#MAX_REQUEST_BYTES bytes}, and {NewCalls#LONGEST_KEY} characters | `Rows.call` throws. |
       | Outcome of a call, as a message | {post/Letter#MAX_WEIGHT bytes} | The attempt fails, and is repeated. |
       | Pending calls of one kind in a partition | {NewCalls#MAX_PENDING} | A caller's command is rejected as `call-backlog-full`. Messages and scheduled commands may still call. |
-      | Size of a row without recording | {state/Rows#MAX_VALUE_BYTES bytes}, for which the heap needs up to five times as much | `put` throws. |
       | Levels of nested objects and collections in a new value of `CborCodec` | {raft-actors.codecs.max-depth} (`max-depth`), which the starter lowers to 64 | The client refuses a command or query. A row, message or result fails its command. |
       | Key of a command, and target of a message | {raft-actors.codecs.max-key-bytes} of UTF-8 (`max-key-bytes`), which the starter lowers to 256 bytes | A command is rejected as `key-too-long`. A message fails the sending command. |
       | Key that has rows, and name of a row | {state/Rows#MAX_KEY_BYTES bytes} | `put` throws. |

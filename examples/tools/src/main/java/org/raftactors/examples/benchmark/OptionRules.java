@@ -83,7 +83,6 @@ final class OptionRules {
           "--accounts",
           "--many-accounts",
           "--ids",
-          "--beside-factory",
           "--beside-rocksdb-log",
           "--beside-calls",
           "--beside-forgetting",
@@ -207,7 +206,6 @@ final class OptionRules {
             && wallet.manyAccounts() <= wallet.accounts(),
         "--many-accounts is " + wallet.manyAccounts() + ", but must be above --accounts");
     cases.need("--ids", "late");
-    cases.need("--beside-factory", "deposit", "transfer");
     cases.need("--beside-rocksdb-log", "deposit", "transfer");
     cases.need("--beside-calls", "deposit", "transfer");
     cases.need("--beside-forgetting", "deposit", "transfer");

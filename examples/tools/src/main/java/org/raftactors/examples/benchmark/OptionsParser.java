@@ -91,9 +91,6 @@ final class OptionsParser {
   @Range(min = 1, max = 100_000_000)
   int ids = 5_000_000;
 
-  @Option(names = "--beside-factory")
-  boolean besideFactory;
-
   @Option(names = "--beside-rocksdb-log")
   boolean besideRocksDbLog;
 
@@ -313,7 +310,6 @@ final class OptionsParser {
         accounts,
         manyAccounts,
         ids,
-        besideFactory,
         besideRocksDbLog,
         besideCalls,
         besideForgetting,

@@ -12,7 +12,6 @@ import java.util.function.LongPredicate;
 /** Three processes of the first service. They share each load, and the first makes a lone one. */
 final class WalletCluster implements Bank {
 
-  static final String FACTORY = "factory";
   static final String ROCKSDB_LOG = "rocksdb-log";
   static final String CALLS = "calls";
   static final String FORGETTING = "forgetting";
@@ -38,13 +37,6 @@ final class WalletCluster implements Bank {
     this.nodes = nodes;
     this.name = name;
     this.settings = List.of(settings);
-  }
-
-  static WalletCluster withFactory(Options options, StateNodes nodes) {
-    // These ids are on the heap, which would soon be full.
-    String shortIds = "-Draft-actors.node.client.exactly-once.id-time-to-live=1m";
-    return new WalletCluster(
-        options, nodes, FACTORY, "-D" + WalletServer.FACTORY + "=true", shortIds);
   }
 
   static WalletCluster withRocksDbLog(Options options, StateNodes nodes) {

@@ -13,7 +13,6 @@ import org.raftactors.examples.benchmark.Bank.Operation;
  * @param accounts the number of accounts
  * @param manyAccounts that number in the case {@code many}
  * @param ids the number of request ids before the case {@code late}
- * @param besideFactory true if a cluster with {@code StateStore.factory} takes turns, too
  * @param besideRocksDbLog true if a cluster with the log form {@code rocksdb} takes turns, too
  * @param besideCalls true if a cluster whose transfers are calls takes turns, too
  * @param besideForgetting true if a cluster that forgets idle pairs within seconds takes turns, too
@@ -26,7 +25,6 @@ record WalletOptions(
     int accounts,
     int manyAccounts,
     int ids,
-    boolean besideFactory,
     boolean besideRocksDbLog,
     boolean besideCalls,
     boolean besideForgetting,
@@ -67,10 +65,7 @@ record WalletOptions(
       };
     }
 
-    /**
-     * Tells whether the clusters with other settings take turns. Their reads are the same, and with
-     * {@code factory} the heap cannot hold millions of ids.
-     */
+    /** Tells whether the clusters with other settings take turns. Their reads are the same. */
     boolean hasVariants() {
       return this == DEPOSIT || this == TRANSFER;
     }

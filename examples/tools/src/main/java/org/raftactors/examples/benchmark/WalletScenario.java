@@ -17,11 +17,7 @@ final class WalletScenario {
 
   private static final Set<Case> LARGE = Set.of(Case.STEADY, Case.MANY, Case.LATE);
   private static final Set<String> VARIANTS =
-      Set.of(
-          WalletCluster.FACTORY,
-          WalletCluster.ROCKSDB_LOG,
-          WalletCluster.CALLS,
-          WalletCluster.FORGETTING);
+      Set.of(WalletCluster.ROCKSDB_LOG, WalletCluster.CALLS, WalletCluster.FORGETTING);
 
   private final Options options;
   private final WalletOptions sizes;
@@ -38,9 +34,6 @@ final class WalletScenario {
   static Benchmark.Run prepare(Options options, Path root, Results results) {
     List<WalletCluster> clusters = new ArrayList<>();
     clusters.add(new WalletCluster(options, new StateNodes(options, root), Results.OURS));
-    if (options.wallet().besideFactory()) {
-      clusters.add(WalletCluster.withFactory(options, new StateNodes(options, root)));
-    }
     if (options.wallet().besideRocksDbLog()) {
       clusters.add(WalletCluster.withRocksDbLog(options, new StateNodes(options, root)));
     }

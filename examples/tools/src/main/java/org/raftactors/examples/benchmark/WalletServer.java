@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.examples.embedding.WalletNode;
+import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
 import org.raftactors.internal.commands.post.Posts;
@@ -21,7 +22,6 @@ import org.raftactors.internal.commands.post.Posts;
 /** One node of the wallet without HTTP, which also makes its share of the load. */
 final class WalletServer {
 
-  static final String FACTORY = "benchmark.factory";
   static final String CALLS = "benchmark.calls";
   static final String ACCOUNTS = "benchmark.accounts";
 
@@ -38,7 +38,7 @@ final class WalletServer {
     wallet =
         Boolean.getBoolean(CALLS)
             ? new WalletNode(system, CallingWallet.application(system))
-            : new WalletNode(system, !Boolean.getBoolean(FACTORY));
+            : new WalletNode(system, Wallet.application(system));
     attempts = Attempts.get(system);
     posts = Posts.get(system);
     costs = new Costs(system);

@@ -8,28 +8,13 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.wallet.Wallet;
-import org.raftactors.state.store.UnrecordedRows;
 
 /** A node of the first service without its HTTP server, for the project's tools. */
 public final class WalletNode {
 
   private final RaftClient<Wallet.Command, String, Wallet.Result> client;
 
-  /**
-   * Starts the node, and waits for that.
-   *
-   * @param system the node's actor system
-   * @param records false to run the commands on every replica, unlike the first service
-   */
-  public WalletNode(ActorSystem<?> system, boolean records) {
-    this(
-        system,
-        records
-            ? Wallet.application(system)
-            : RaftApplication.of(Wallet.CODECS, UnrecordedRows.factory(system, new Wallet())));
-  }
-
-  /** Starts the node with another state machine for the wallet's commands, and waits for that. */
+  /** Starts the node with a state machine for the wallet's commands, and waits for that. */
   public WalletNode(
       ActorSystem<?> system, RaftApplication<Wallet.Command, String, Wallet.Result> application) {
     RaftNode node = RaftNode.get(system);

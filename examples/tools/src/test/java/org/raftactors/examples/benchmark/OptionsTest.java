@@ -119,7 +119,7 @@ class OptionsTest {
         "--scenario wallet --sync off | --sync has no effect with --scenario wallet",
         "--scenario wallet --cases rates | --cases has 'rates', but the scenario wallet has",
         "--scenario wallet --cases hot --ids 1 | --ids has no effect unless --cases has late",
-        "--scenario wallet --cases hot --beside-factory | --beside-factory has no effect unless",
+        "--scenario wallet --cases hot --beside-calls | --beside-calls has no effect unless",
         "--scenario wallet --many-accounts 9 | --many-accounts is 9, but must be above --accounts",
         "--scenario wallet --cases hot --steady 5 | --steady has no effect unless --cases has",
         "--scenario service --cases hot | the scenario service has latency,overload,deploy,roll",

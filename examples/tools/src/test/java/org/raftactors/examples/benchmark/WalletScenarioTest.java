@@ -87,7 +87,7 @@ class WalletScenarioTest {
         "--cases deposit --rounds 1",
         bank(Results.OURS, 0, 8, 8, 8),
         bank(PostgresWallet.NAME, 0, 1, 4, 2),
-        bank(WalletCluster.FACTORY, 0, 1, 4, 2));
+        bank(WalletCluster.CALLS, 0, 1, 4, 2));
 
     assertThat(ratios()).containsExactly(8.0, 2.0, 2.0, 8.0, 2.0, 4.0);
   }
