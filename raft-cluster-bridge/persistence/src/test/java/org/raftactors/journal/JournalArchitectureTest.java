@@ -24,6 +24,7 @@ import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ShellWord;
+import org.raftactors.state.store.UnrecordedRows;
 
 @ArchTag("long")
 @AnalyzeClasses(
@@ -80,13 +81,14 @@ class JournalArchitectureTest {
 
   /**
    * A {@link StepBound}, a {@link Feature}, {@link LogText}, {@link LastingProblems} and the check
-   * of {@link Versions} give no access to a module.
+   * of {@link Versions} give no access to a module. {@link UnrecordedRows} exists for the journal.
    */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
     String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
+        && !type.isEquivalentTo(UnrecordedRows.class)
         && !type.isEquivalentTo(StepBound.class)
         && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)

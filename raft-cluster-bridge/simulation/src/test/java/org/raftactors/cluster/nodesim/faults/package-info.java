@@ -14,11 +14,11 @@
  * <p>In one run of twelve, the application of one node throws or hangs in some of its calls, or the
  * node lacks the named application. The partitions must then serve without that node, and promptly
  * through it as well. {@code explain} must name the node and each replica that has thrown or hangs.
- * In a quarter of the runs with {@code factory} and at least three nodes, one node gets a changed
- * {@code apply}, which writes the same values into other rows. Its replicas must be outvoted. No
- * other replica may be outvoted, unless it or its peers may have restored a snapshot of the changed
- * node. These runs lose no machine for good. After the correction, each voter must apply commands
- * again, and to the right rows ({@code Applications}). {@code ChangedReplaysTest} changes {@code
- * apply} on all nodes at once.
+ * In a quarter of the runs with {@code UnrecordedRows} and at least three nodes, one node gets a
+ * changed {@code apply}, which writes the same values into other rows. Its replicas must be
+ * outvoted. No other replica may be outvoted, unless it or its peers may have restored a snapshot
+ * of the changed node. These runs lose no machine for good. After the correction, each voter must
+ * apply commands again, and to the right rows ({@code Applications}). {@code ChangedReplaysTest}
+ * changes {@code apply} on all nodes at once.
  */
 package org.raftactors.cluster.nodesim.faults;

@@ -19,16 +19,16 @@ import org.raftactors.testkit.actors.Randoms;
  * Lets the leaders of a schedule record their outcomes, each with its own {@link Build}.
  *
  * <p>Five of eight runs that are not heavy use {@code StateStore.recording}, with transfers. All
- * other runs with rows use {@code factory}. Each process draws its own {@code Build}, which has
- * another limit for payments and other encodings of bookings and messages. It writes its name and
- * the time into each booking. During storms, a build throws after up to a fifth of its commands,
- * other than those of timers.
+ * other runs with rows use {@code UnrecordedRows}. Each process draws its own {@code Build}, which
+ * has another limit for payments and other encodings of bookings and messages. It writes its name
+ * and the time into each booking. During storms, a build throws after up to a fifth of its
+ * commands, other than those of timers.
  *
  * <p>No entry may be void. Clients also retry orders of any age, including those from before a
  * restore or a recovery. A retry must get the first answer, unless its id has outlived its time
  * ({@code RequestIds}). In a third of these runs, ids live for only a minute, and a quarter of
  * those demand that an idle cluster deletes them all. A fifth of the recording runs begin with
- * {@code factory}, and switch node by node in a storm ({@code Switch}).
+ * {@code UnrecordedRows}, and switch node by node in a storm ({@code Switch}).
  */
 public final class Recording {
 

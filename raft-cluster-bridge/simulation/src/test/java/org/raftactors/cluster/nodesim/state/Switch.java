@@ -9,12 +9,10 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
-/**
- * Lets the nodes of a run begin with {@code StateStore.factory}, and switches them to recording.
- */
+/** Lets the nodes of a run begin with {@code UnrecordedRows}, and switches them to recording. */
 public final class Switch {
 
-  /** A run begins with {@code factory} if its settings have this path. */
+  /** A run begins with {@code UnrecordedRows} if its settings have this path. */
   public static final String SETTING = "simulation.switch-to-recording";
 
   /** Counts the running nodes that were restarted in order to record. */
