@@ -2,7 +2,10 @@ package org.raftactors.cluster.pekko;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Arrays;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.ExecutionContexts;
@@ -14,6 +17,7 @@ import org.apache.pekko.stream.scaladsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.pekko.OwnActors;
+import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 
 /**
@@ -28,10 +32,13 @@ public final class InboundFlow {
   private static final Duration REINSTALL_INTERVAL = Duration.ofSeconds(10);
 
   private final Graph<FlowShape<ByteString, ByteString>, NotUsed> stage;
+  private final ExecutionContext threads;
   private volatile @Nullable Future<?> installed;
 
-  private InboundFlow(Graph<FlowShape<ByteString, ByteString>, NotUsed> stage) {
+  private InboundFlow(
+      Graph<FlowShape<ByteString, ByteString>, NotUsed> stage, ExecutionContext threads) {
     this.stage = stage;
+    this.threads = threads;
   }
 
   /**
@@ -46,13 +53,12 @@ public final class InboundFlow {
       VarHandle field =
           MethodHandles.privateLookupIn(ArteryTcpTransport.class, MethodHandles.lookup())
               .findVarHandle(ArteryTcpTransport.class, FIELD, Future.class);
-      InboundFlow flow = new InboundFlow(stage);
+      InboundFlow flow = new InboundFlow(stage, OwnActors.executor(system));
       Runnable guard = () -> flow.guard(transport, field);
       guard.run();
       system
           .scheduler()
-          .scheduleWithFixedDelay(
-              REINSTALL_INTERVAL, REINSTALL_INTERVAL, guard, OwnActors.executor(system));
+          .scheduleWithFixedDelay(REINSTALL_INTERVAL, REINSTALL_INTERVAL, guard, flow.threads);
     }
   }
 
@@ -61,12 +67,31 @@ public final class InboundFlow {
     var current = (Future<Flow<ByteString, ByteString, NotUsed>>) field.getVolatile(transport);
     if (current != installed) {
       Future<?> guarded =
-          current.map(
-              flow -> Flow.fromGraph(stage).via(flow),
-              ExecutionContexts.fromExecutor(Runnable::run));
+          onOwnThreads(
+              current.map(
+                  flow -> Flow.fromGraph(stage).via(flow),
+                  ExecutionContexts.fromExecutor(Runnable::run)));
       if (field.compareAndSet(transport, current, guarded)) {
         installed = guarded;
       }
     }
+  }
+
+  /**
+   * Remoting starts each connection in a callback of this future, for which it names the default
+   * dispatcher. The application may block that, so the returned future replaces the executor.
+   */
+  private Future<?> onOwnThreads(Future<?> flow) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (arguments != null) {
+            Arrays.asList(arguments)
+                .replaceAll(each -> each instanceof ExecutionContext ? threads : each);
+          }
+          return method.invoke(flow, arguments);
+        };
+    return (Future<?>)
+        Proxy.newProxyInstance(
+            Future.class.getClassLoader(), new Class<?>[] {Future.class}, handler);
   }
 }

@@ -37,7 +37,8 @@ import scala.concurrent.ExecutionContextExecutor;
  *       clock is derived from its ticks. The buffer sizes of streams change only their speed.
  *   <li>Pekko's own actors and streams keep the application's settings. So do the application's
  *       {@code LeaderWork}, the streams that it runs, and the routes of the admin server.
- *   <li>Remoting accepts a new connection only when the default dispatcher has a free thread.
+ *   <li>Remoting looks up hosts on the dispatcher for blocking I/O. Without a node, it accepts a
+ *       new connection only when the default dispatcher has a free thread.
  *   <li>An application can still name our actors in {@code pekko.actor.deployment}, also with a
  *       wildcard, or make Pekko's internal dispatcher an alias of a dispatcher that it blocks.
  * </ul>

@@ -23,9 +23,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -135,7 +135,7 @@ public final class LocalToken {
         };
     write.run();
     system.classicSystem().registerOnTermination(this::withdraw);
-    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    var blocking = OwnActors.blocking(system);
     system.scheduler().scheduleWithFixedDelay(REWRITE, REWRITE, write, blocking);
   }
 
