@@ -34,8 +34,10 @@ import org.raftactors.security.Security;
  * }</pre>
  *
  * <p>The members of a group are fixed, and its one partition owns every key, so requests need no
- * key. Nothing notices a replica that starts with an empty or outdated directory. Such a replica
- * has forgotten its votes, which can lose acknowledged writes. Only a node protects against that.
+ * key. A replica that starts with an empty directory asks the others before it votes. So a first
+ * start needs all replicas, unless they share the RocksDB plugin of an actor system without
+ * remoting. A replica that has lost its directory rejoins by itself once a majority runs with its
+ * logs. Only a node notices an older copy of a directory, which can lose acknowledged writes.
  *
  * <p>A replica that is stopped and spawned again continues from its log. If a number runs in two
  * actor systems, the group logs an error, but cannot tell which replica to stop. A file beside the
