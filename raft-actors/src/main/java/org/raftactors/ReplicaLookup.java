@@ -32,6 +32,19 @@ public interface ReplicaLookup {
   Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica);
 
   /**
+   * Tells whether a test has cut two replicas off from each other. This method is internal. Asked
+   * as {@link #find} is.
+   *
+   * @param from the sender of a message
+   * @param to its receiver
+   * @return true if the message is to be lost
+   */
+  @InternalApi
+  default boolean isCut(ReplicaId from, ReplicaId to) {
+    return false;
+  }
+
+  /**
    * Tells whether the replica waits with its start until it is needed. Never changes.
    *
    * @return empty if it starts with its actor

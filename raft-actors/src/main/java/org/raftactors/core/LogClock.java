@@ -86,6 +86,7 @@ final class LogClock {
   private boolean running;
 
   private @Nullable Reading own;
+  private long lastReadMillis;
 
   /** The leap that the clock here leaves out, or 0, and the time at which it was first seen. */
   private long ownLeapMillis;
@@ -97,6 +98,9 @@ final class LogClock {
 
   /** Null unless the own clock has leapt ahead, and no other clock confirms it. */
   private @Nullable Leap leap;
+
+  /** True if all replicas read the clock of a test. Then the time follows that clock alone. */
+  boolean isOfTest;
 
   LogClock(ReplicaId self, long lastTimestampMillis, long now) {
     this.self = self;
@@ -112,6 +116,7 @@ final class LogClock {
       own = reading;
     }
     reading.zeroMillis = wallClockMillis - now / MILLI;
+    lastReadMillis = wallClockMillis;
   }
 
   /** The clock here leaves out a leap of this length, which has not lasted yet. */
@@ -173,6 +178,10 @@ final class LogClock {
 
   /** At a leader: lets the time go on to the present, and tells it. */
   long advance(Configuration configuration, long now) {
+    if (isOfTest) {
+      millis = Math.max(millis, lastReadMillis);
+      return millis;
+    }
     long elapsed = Math.max(0, now - at);
     long majority = majority(configuration);
     boolean confirmed = majority != Long.MIN_VALUE;
@@ -204,6 +213,9 @@ final class LogClock {
    * the clocks leave out turn out to last. The leap of a minority cannot cause that.
    */
   boolean mayLeap(Configuration configuration, long now) {
+    if (isOfTest) {
+      return false;
+    }
     long latest =
         majority(configuration) == Long.MIN_VALUE
             ? latestZeroMillis(self, now)
@@ -275,6 +287,9 @@ final class LogClock {
 
   /** At a leader: how far its clocks and its log are apart. */
   ClockReport report(Configuration configuration, long now) {
+    if (isOfTest) {
+      return new ClockReport(Math.max(millis, lastReadMillis), 0, null, 0);
+    }
     long majority = majority(configuration);
     ReplicaId furthest = null;
     long ahead = 0;

@@ -143,6 +143,11 @@ public final class RaftCore {
     step(now, () -> replica.proposals.evaluate(evaluates));
   }
 
+  /** Lets the log time follow the wall clock alone, which a test moves for all replicas. */
+  public void followClockOfTest() {
+    state.clock.isOfTest = true;
+  }
+
   /** Says whether proposals are taken even while the log time may be about to leap. */
   public void machineIsTimeless(boolean isTimeless) {
     replica.proposals.isTimeless = isTimeless;

@@ -18,6 +18,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
@@ -287,6 +288,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
   private void begin() {
     state = State.WAITING;
+    noteWork(true);
     ActorRef<Command> self = getContext().getSelf();
     permit = limits.writes().request(() -> self.tell(Granted.INSTANCE));
   }
@@ -480,7 +482,13 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     return this;
   }
 
+  /** A test's clock must not pass the timeouts of a snapshot that takes its real time. */
+  private void noteWork(boolean isBusy) {
+    TestClock.note(TestClock.of(getContext().getSystem()), this, isBusy);
+  }
+
   private void releasePermit() {
+    noteWork(false);
     if (permit != null) {
       permit.release();
       permit = null;

@@ -19,6 +19,7 @@ import org.raftactors.Codecs;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.cluster.internal.client.HeldIds;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.TestClock;
 
 /**
  * Makes Pekko Streams flows that propose commands with back-pressure. A flow emits the outcome of
@@ -165,10 +166,8 @@ public final class RaftFlow<C, R> {
       Materializer materializer, @Nullable BiFunction<? super C, ? super X, RequestId> idOf) {
     BiConsumer<Duration, Runnable> scheduler =
         (pause, task) ->
-            materializer
-                .system()
-                .scheduler()
-                .scheduleOnce(pause, task, materializer.executionContext());
+            TestClock.inRealTime(
+                materializer.system(), pause, task, materializer.executionContext());
     var process = client.hosted().process();
     OrderedProposals<R> proposals =
         new OrderedProposals<>(

@@ -7,18 +7,16 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,12 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
-import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.testkit.GroupTestKit;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
 import org.raftactors.state.Calls;
@@ -74,7 +72,6 @@ class CallAttemptsTest {
     }
   }
 
-  private final List<ActorRef<RaftPartition.Command>> replicas = new ArrayList<>();
   private final AtomicInteger orders = new AtomicInteger();
   private volatile Calls.Handler<Charge, Order> provider = CallAttemptsTest::refuse;
   private ActorSystem system;
@@ -135,7 +132,7 @@ class CallAttemptsTest {
   void call_isRepeatedWithItsId_ifItsLeaderHasStopped() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
-    Set<String> ids = ConcurrentHashMap.newKeySet();
+    List<String> ids = new CopyOnWriteArrayList<>();
     provider =
         (call, it) -> {
           ids.add(call.id());
@@ -150,8 +147,7 @@ class CallAttemptsTest {
     stopped.countDown();
 
     until(() -> outcomes() == 1);
-    assertThat(ids).hasSize(1);
-    assertThat(charges().succeeded()).isGreaterThan(1);
+    assertThat(ids).hasSizeGreaterThan(1).containsOnly(ids.get(0));
   }
 
   private static Order refuse(Calls.Attempt call, Charge charge) throws IOException {
@@ -160,16 +156,15 @@ class CallAttemptsTest {
 
   private void spawn() {
     for (int number = 1; number <= 3; number++) {
-      replicas.add(Adapter.spawnAnonymous(system, group.replica(number)));
+      Adapter.spawnAnonymous(system, group.replica(number));
     }
   }
 
   private void restart() {
-    replicas.forEach(replica -> system.stop(Adapter.toClassic(replica)));
-    for (var replica : replicas) {
-      Patterns.gracefulStop(Adapter.toClassic(replica), PATIENCE).toCompletableFuture().join();
+    var faults = GroupTestKit.of(Adapter.toTyped(system), "shop", 3);
+    for (int number = 1; number <= 3; number++) {
+      faults.stop(number);
     }
-    replicas.clear();
     spawn();
   }
 

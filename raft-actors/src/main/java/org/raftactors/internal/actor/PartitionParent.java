@@ -49,6 +49,7 @@ import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
@@ -546,7 +547,6 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
             blueprint.label(),
             delay.toMillis(),
             crash);
-    getContext()
-        .scheduleOnce(TimerLimit.cut(delay), getContext().getSelf(), ShellMessage.Respawn.INSTANCE);
+    TestClock.remindInRealTime(getContext(), TimerLimit.cut(delay), ShellMessage.Respawn.INSTANCE);
   }
 }

@@ -61,6 +61,7 @@ import org.raftactors.internal.commands.stream.FollowLog;
 import org.raftactors.internal.network.remoting.PatientTransfer;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.pekko.Mailboxes;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
@@ -211,6 +212,9 @@ final class RunningReplica<C, Q, R> {
       } else {
         core.distrustEnd();
       }
+    }
+    if (TestClock.of(context.getSystem()) != null) {
+      core.followClockOfTest();
     }
     core.tick(now, clock.steadyMillis()); // its first answer tells its clock
     return core;
@@ -522,7 +526,7 @@ final class RunningReplica<C, Q, R> {
       timer.cancel();
       timerAt = deadline;
       Duration delay = TimerLimit.cut(Duration.ofNanos(Math.max(0, deadline - now)));
-      timer = context.scheduleOnce(delay, context.getSelf(), ShellMessage.Tick.INSTANCE);
+      timer = TestClock.remindInRealTime(context, delay, ShellMessage.Tick.INSTANCE);
       snapshots.watchRoom(now); // as often as it ticks
     } else if (deadline == NEVER) {
       timer.cancel();

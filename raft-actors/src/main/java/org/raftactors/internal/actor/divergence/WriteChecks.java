@@ -25,6 +25,7 @@ import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.archive.RoundDigests;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.WriteAlarms;
@@ -246,8 +247,7 @@ public final class WriteChecks implements WriteComparison.Shell {
   public void startTimer() {
     timer.cancel();
     timer =
-        context.scheduleOnce(
-            ANSWERS_WITHIN, context.getSelf(), ShellMessage.ComparisonEnded.INSTANCE);
+        TestClock.remindInRealTime(context, ANSWERS_WITHIN, ShellMessage.ComparisonEnded.INSTANCE);
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.commands.apply.HostedProgress;
 import org.raftactors.internal.commands.post.IdLifetime;
 import org.raftactors.internal.commands.recording.Recordings;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 
@@ -38,6 +39,7 @@ public final class HostedWork {
   private final ProposalIntake plain;
   private final Recordings shown;
   private final String persistenceId;
+  private final @Nullable TestClock testClock;
   private Recordings.@Nullable Replica replica;
 
   public HostedWork(
@@ -56,6 +58,7 @@ public final class HostedWork {
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.plain = plain;
+    this.testClock = TestClock.of(context.getSystem());
     this.shown = Recordings.get(context.getSystem());
     this.persistenceId = incarnation.blueprint().spec().persistenceId();
     this.recording =
@@ -142,12 +145,17 @@ public final class HostedWork {
     if ((commits.areWaiting() || admission.areWaiting()) && core.role() != Role.LEADER) {
       refuseWaiting(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));
     }
+    if (testClock != null) {
+      boolean writes = timers.isFiring() || core.appliedIndex() < core.lastProposedIndex();
+      testClock.work().note(this, writes && core.role() == Role.LEADER);
+    }
   }
 
   public void stop() {
     shown.replicas().remove(persistenceId, replica);
     timers.stop();
     quiet.stop();
+    TestClock.note(testClock, this, false);
     refuseWaiting(answers.rejected(Refusal.STOPPED, null, 0));
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.MachineCondition;
@@ -22,6 +23,7 @@ import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.HostedRequest;
 import org.raftactors.internal.commands.apply.HostedProgress;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.process.TestClock;
 
 /**
  * Lets request ids, tickets and sessions expire in a partition without writes. The table's clock
@@ -52,6 +54,7 @@ final class QuietTime {
   private final RaftCore core;
   private final TableAdmission admission;
   private final ProposalIntake intake;
+  private final @Nullable TestClock testClock;
   private Cancellable timer = Cancellable.alreadyCancelled();
 
   // These times are monotonic milliseconds.
@@ -76,6 +79,7 @@ final class QuietTime {
     this.core = core;
     this.admission = admission;
     this.intake = intake;
+    this.testClock = TestClock.of(context.getSystem());
   }
 
   /** Takes the next step. Called after each input. */
@@ -86,7 +90,7 @@ final class QuietTime {
       return;
     }
     holdsIdRows = table.idRowsMillis() >= 0;
-    long millis = TimeUnit.NANOSECONDS.toMillis(now);
+    long millis = millisAt(now);
     if (core.lastProposedIndex() != lastIndex) {
       lastIndex = core.lastProposedIndex();
       quietSince = millis;
@@ -110,11 +114,13 @@ final class QuietTime {
       timer.cancel();
       timerAt = millis + wait;
       timer =
-          context.scheduleOnce(
-              Duration.ofMillis(wait + MARGIN_MILLIS),
-              context.getSelf(),
-              ShellMessage.QuietTick.INSTANCE);
+          TestClock.remindInTestTime(
+              context, Duration.ofMillis(wait + MARGIN_MILLIS), ShellMessage.QuietTick.INSTANCE);
     }
+  }
+
+  private long millisAt(long now) {
+    return TimeUnit.NANOSECONDS.toMillis(testClock == null ? now : testClock.nanos());
   }
 
   /**
@@ -153,7 +159,7 @@ final class QuietTime {
    * in its sockets, and must find their ids. So they get one step in which to arrive.
    */
   void ticked(long now) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(now);
+    long millis = millisAt(now);
     notBefore = timerAt < millis - LATE_MILLIS ? millis + STEP_MILLIS : notBefore;
     cancelTimer();
   }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.MachineCondition;
@@ -20,6 +21,7 @@ import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.HostedRequest;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.internal.support.process.TestClock;
 
 /**
  * Proposes, at a leader, the entries that fire timers and scheduled commands. One round at a time:
@@ -40,6 +42,7 @@ final class TimerFiring {
   private final Incarnation<?, ?, ?> incarnation;
   private final RaftCore core;
   private final ProposalIntake intake;
+  private final @Nullable TestClock testClock;
   private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long timerFor = NEVER;
@@ -57,6 +60,7 @@ final class TimerFiring {
     this.incarnation = incarnation;
     this.core = core;
     this.intake = intake;
+    this.testClock = TestClock.of(context.getSystem());
   }
 
   /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
@@ -76,7 +80,7 @@ final class TimerFiring {
             .tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS.get(), ROUND_BYTES.get()));
       } else {
         wakeIfOverdue(nextDueMillis, now);
-        schedule(nextDueMillis, Math.min(nextDueMillis - logMillis, LONGEST_WAIT_MILLIS));
+        schedule(nextDueMillis, nextDueMillis - logMillis);
       }
     }
   }
@@ -99,9 +103,14 @@ final class TimerFiring {
   private void schedule(long dueMillis, long waitMillis) {
     timer.cancel();
     timerFor = dueMillis;
-    timer =
-        context.scheduleOnce(
-            Duration.ofMillis(waitMillis), context.getSelf(), ShellMessage.TimerTick.INSTANCE);
+    long longest = testClock == null ? LONGEST_WAIT_MILLIS : Integer.MAX_VALUE;
+    Duration wait = Duration.ofMillis(Math.min(waitMillis, longest));
+    timer = TestClock.remindInTestTime(context, wait, ShellMessage.TimerTick.INSTANCE);
+  }
+
+  /** Tells whether timers are due whose entries are not proposed yet. */
+  boolean isFiring() {
+    return asking || !due.isEmpty();
   }
 
   void ticked() {

@@ -11,6 +11,7 @@ import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.network.link.LinkFactory;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -48,6 +49,19 @@ public record ReplicaEnvironment(
         clock, electionRandom, ends, limits, links, tenancies, decoding, attempts, other);
   }
 
+  /** Gives real durations, and the time of day of a test. */
+  private record MixedClock(ReplicaClock real, TestClock test) implements ReplicaClock {
+    @Override
+    public long nanos() {
+      return real.nanos();
+    }
+
+    @Override
+    public long wallClockMillis() {
+      return test.wallClockMillis();
+    }
+  }
+
   /** Hears of each incarnation of a replica that ended without having been told to. */
   @FunctionalInterface
   public interface EndListener {
@@ -67,19 +81,26 @@ public record ReplicaEnvironment(
    */
   public static ReplicaEnvironment of(ActorSystem<?> system) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
-    return process.shared(ReplicaEnvironment.class, () -> standard(process));
+    TestClock test = TestClock.of(system);
+    return test == null
+        ? process.shared(ReplicaEnvironment.class, () -> standard(process))
+        : withClock(process, new MixedClock(ReplicaClock.of(process), test));
   }
 
   /** Returns the clocks of a process, and election generators that no two replicas share. */
   public static ReplicaEnvironment standard(ProcessEnvironment process) {
+    return withClock(process, ReplicaClock.of(process));
+  }
+
+  private static ReplicaEnvironment withClock(ProcessEnvironment process, ReplicaClock clock) {
     return new ReplicaEnvironment(
-        ReplicaClock.of(process),
+        clock,
         () -> new SplittableRandom(process.secureRandom().nextLong()),
         cause -> {},
         SnapshotLimits::get,
         LinkFactory.of(process),
         Tenancies.of(process),
-        new DecodingPace(ReplicaClock.of(process)::nanos),
+        new DecodingPace(clock::nanos),
         Attempts::get,
         ReplicaLookup.NONE);
   }

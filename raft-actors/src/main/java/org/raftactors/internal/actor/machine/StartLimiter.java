@@ -296,10 +296,11 @@ public final class StartLimiter implements Extension {
     appliedBytes = 0;
     restoredBytes = 0;
     if (!reportEvery.isZero()) {
+      // Pekko's ManualTime would go on with a fixed rate whose task has cancelled itself.
       reports =
           system
               .scheduler()
-              .scheduleAtFixedRate(
+              .scheduleWithFixedDelay(
                   reportEvery, reportEvery, this::report, OwnActors.executor(system));
     }
   }

@@ -243,6 +243,8 @@ public final class Peers {
   public boolean accepts(PeerMessage message, long now) {
     if (message.group() != group || !message.to().equals(self) || message.from().equals(self)) {
       return false;
+    } else if (lookup.isCut(message.from(), self)) {
+      return false;
     }
     if (PeerMessage.tellsLevel(message.message())) {
       Peer peer = peer(message.from());

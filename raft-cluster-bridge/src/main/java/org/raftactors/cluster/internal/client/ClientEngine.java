@@ -61,6 +61,7 @@ import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.monitoring.KeyTraffic;
@@ -127,7 +128,8 @@ public final class ClientEngine {
             system.scheduler(),
             OwnActors.ofClients(system),
             process,
-            process.nanoTime());
+            process.nanoTime(),
+            TestClock.of(system));
     this.reads = process.newConcurrentSet();
     this.senders = process.newWeakSet();
     this.exactlyOnce = ExactlyOnceSettings.read(system.settings().config());
@@ -500,6 +502,11 @@ public final class ClientEngine {
     return answer.thenApply(Function.identity()); // A caller's cancel must not skip the release.
   }
 
+  /** Tells whether a request is under way. A wait counts only while it reads. */
+  public boolean hasOpenRequests() {
+    return admission.underWay().get() > 0 || !reads.isEmpty();
+  }
+
   /** Returns the reads that wait for a condition. */
   public WaitingReads waits() {
     return waits;
@@ -616,7 +623,11 @@ public final class ClientEngine {
    */
   private @Nullable Rejection admit(PartitionId owner, int bytes, @Nullable RejectCause tooLarge) {
     Rejection refusal = refusal(owner, bytes, tooLarge);
-    return refusal != null || admission.admit(owner, bytes) ? refusal : admission.refusal(owner);
+    if (refusal == null && !admission.admit(owner, bytes)) {
+      return admission.refusal(owner);
+    }
+    TestClock.noteChange(environment.testClock());
+    return refusal;
   }
 
   /** Returns null, or the rejection of a request that cannot be sent however much room there is. */

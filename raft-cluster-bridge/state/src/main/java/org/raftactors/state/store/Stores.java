@@ -18,6 +18,7 @@ import org.apache.pekko.dispatch.MessageDispatcher;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
@@ -112,7 +113,19 @@ public final class Stores {
             LOG.error("The upkeep of the state store has failed, and is retried", e);
           }
         };
-    system.scheduler().scheduleWithFixedDelay(pause, pause, guarded, blocking);
+    TestClock clock = TestClock.of(system);
+    if (clock == null) {
+      system.scheduler().scheduleWithFixedDelay(pause, pause, guarded, blocking);
+    } else {
+      // A fixed delay would run on the test's thread, once for each second that the test lets pass.
+      clock.realTimer(
+          pause,
+          () -> {
+            guarded.run();
+            repeat(system, pause, task, blocking);
+          },
+          blocking);
+    }
   }
 
   /** Stops on another thread, so that a disk or a state machine that hangs cannot hang this one. */

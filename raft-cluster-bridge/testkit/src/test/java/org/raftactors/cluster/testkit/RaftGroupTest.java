@@ -35,7 +35,6 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.core.Role;
 
 /** Groups of plain actors, in one actor system and in several. */
 @Tag("long")
@@ -93,22 +92,6 @@ class RaftGroupTest {
     return ((ReadResult.Answered<String>) probe.receiveMessage(PATIENCE)).result();
   }
 
-  /** Returns the place of the leader in the list. */
-  private static int leader(ActorTestKit kit, List<ActorRef<RaftPartition.Command>> replicas) {
-    TestProbe<PartitionStatus> probe = kit.createTestProbe();
-    return probe.awaitAssert(
-        PATIENCE,
-        () -> {
-          for (int place = 0; place < replicas.size(); place++) {
-            replicas.get(place).tell(new Describe(probe.ref()));
-            if (probe.receiveMessage(PATIENCE).role() == Role.LEADER) {
-              return place;
-            }
-          }
-          throw new AssertionError("no replica leads");
-        });
-  }
-
   @Test
   void group_rejectsLongKeysAndLargeCommands(@TempDir Path data) {
     ActorTestKit kit =
@@ -131,18 +114,18 @@ class RaftGroupTest {
     var group = RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
     var other = RaftGroup.of(kit.system(), "other", 1, APPLICATION);
     kit.spawn(other.replica(1));
-    List<ActorRef<RaftPartition.Command>> replicas = new ArrayList<>();
+    var faults = GroupTestKit.of(kit.system(), "notes", 3);
     for (int number = 1; number <= 3; number++) {
-      replicas.add(kit.spawn(group.replica(number)));
+      kit.spawn(group.replica(number));
     }
     write(kit, group, "a");
     write(kit, other, "x");
 
     for (String word : List.of("b", "c")) {
-      int leader = leader(kit, replicas);
-      kit.stop(replicas.get(leader), PATIENCE);
+      int leader = faults.leader();
+      faults.stop(leader);
       write(kit, group, word);
-      replicas.set(leader, kit.spawn(group.replica(leader + 1)));
+      kit.spawn(group.replica(leader));
     }
 
     TestProbe<ProposalResult<String>> probe = kit.createTestProbe();
@@ -241,7 +224,7 @@ class RaftGroupTest {
     var group = RaftGroup.of(caller.system(), "notes", 3, APPLICATION);
     write(caller, group, "a");
 
-    int leader = leader(caller, replicas);
+    int leader = GroupTestKit.of(caller.system(), "notes", 3).leader() - 1;
     kits.get(leader).stop(replicas.get(leader), PATIENCE);
     TestProbe<ProposalResult<String>> elsewhere = kits.get(0).createTestProbe();
     ActorRef<ProposalResult<String>> remote =

@@ -39,6 +39,7 @@ import org.raftactors.internal.commands.post.Relay;
 import org.raftactors.internal.commands.recording.Suspension;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
@@ -143,6 +144,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       due = due != null && post.isCounted() && due.size() == backlog.messages() ? due : null;
     }
     relay.batchEnded(due, backlog);
+    TestClock.note(tasks.testClock, this, backlog.stalledPairs() == 0);
   }
 
   /** Lets commands come between the steps. Followers count too, since they may lead at any time. */
@@ -253,6 +255,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     if (relay != null) {
       relay.close();
       relay = null;
+      TestClock.note(tasks.testClock, this, false);
     }
   }
 

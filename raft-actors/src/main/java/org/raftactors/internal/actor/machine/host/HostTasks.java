@@ -5,11 +5,14 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.snapshot.TimerLimit;
 
@@ -18,6 +21,8 @@ import org.raftactors.snapshot.TimerLimit;
  * here, in order; the apply backlog and the bound on reads limit them. Nothing is durable.
  */
 final class HostTasks {
+
+  final @Nullable TestClock testClock;
 
   private final ActorContext<HostMessage> actor;
   private final Tracing tracing;
@@ -28,6 +33,7 @@ final class HostTasks {
 
   HostTasks(ActorContext<HostMessage> actor, String label, Consumer<HostMessage> handler) {
     this.actor = actor;
+    this.testClock = TestClock.of(actor.getSystem());
     this.tracing = Tracing.get(actor.getSystem());
     this.label = label;
     this.handler = message -> tracing.ofNoRequest().run(() -> handler.accept(message));
@@ -50,7 +56,12 @@ final class HostTasks {
     return Behaviors.receive(HostMessage.class)
         .onAnyMessage(
             message -> {
-              receive(message);
+              TestClock.note(testClock, this, true);
+              try {
+                receive(message);
+              } finally {
+                TestClock.note(testClock, this, false);
+              }
               return Behaviors.same();
             })
         .onSignal(
@@ -106,7 +117,10 @@ final class HostTasks {
   }
 
   Cancellable after(Duration delay, Runnable next) {
-    return actor.scheduleOnce(
-        TimerLimit.cut(delay), actor.getSelf(), new HostMessage.Continue(next));
+    ActorRef<HostMessage> self = actor.getSelf();
+    HostMessage message = new HostMessage.Continue(next);
+    return testClock == null
+        ? actor.scheduleOnce(TimerLimit.cut(delay), self, message)
+        : testClock.atLatest(TimerLimit.cut(delay), () -> self.tell(message), Runnable::run);
   }
 }

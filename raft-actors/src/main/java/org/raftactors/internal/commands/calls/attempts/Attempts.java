@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.internal.commands.calls.CallKind;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.tracing.Tracing;
 
 /**
@@ -30,8 +31,8 @@ public final class Attempts implements Extension {
       new ExtensionId<>() {
         @Override
         public Attempts createExtension(ActorSystem<?> system) {
-          Attempts made =
-              new Attempts(new ProcessCalls(ProcessEnvironment.of(system)), Tracing.get(system));
+          var environment = new ProcessCalls(ProcessEnvironment.of(system), TestClock.of(system));
+          Attempts made = new Attempts(environment, Tracing.get(system));
           var unused = Stages.plain(system.getWhenTerminated()).thenRun(made::close);
           return made;
         }

@@ -2,6 +2,8 @@ package org.raftactors.internal.commands.calls.attempts;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.process.TestClock;
 
 /**
  * Gives {@link Attempts} time, chance and threads. All methods are thread-safe, and none runs a
@@ -19,6 +21,11 @@ public interface CallEnvironment {
   /** Where memory is not simulated, it has no limit. */
   default long maxHeapBytes() {
     return Long.MAX_VALUE;
+  }
+
+  /** Returns the clock that waits for attempts, if a test has one. */
+  default @Nullable TestClock testClock() {
+    return null;
   }
 
   /** Runs a short task after a delay, and returns the code that cancels it. */

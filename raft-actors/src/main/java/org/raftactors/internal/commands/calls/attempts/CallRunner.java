@@ -17,6 +17,7 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.internal.commands.calls.CallKind;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
 import org.raftactors.internal.support.process.Stages;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.tracing.Tracing;
 
 /**
@@ -33,6 +34,9 @@ final class CallRunner {
 
   private static final int MOST_ABANDONED_THREADS = 128;
 
+  /** A test's clock waits so long in real time for an attempt, which may hang on purpose. */
+  private static final Duration HOLDS_TEST_CLOCK = Duration.ofSeconds(2);
+
   /** A kind without a handler has no places. */
   record Limits(String kind, int places, Duration timeout, long spacingNanos) {
     static Limits of(CallKind kind) {
@@ -42,6 +46,7 @@ final class CallRunner {
 
   private final Limits limits;
   private final CallEnvironment environment;
+  private final @Nullable TestClock testClock;
   private final Attempts attempts;
   private final CallSchedule schedule;
   private final ArrayDeque<CompletableFuture<Boolean>> idle = new ArrayDeque<>();
@@ -67,6 +72,7 @@ final class CallRunner {
     this.attempts = attempts;
     this.limits = limits;
     this.environment = attempts.environment;
+    this.testClock = environment.testClock();
     this.schedule = new CallSchedule(limits, attempts);
   }
 
@@ -105,6 +111,15 @@ final class CallRunner {
         worker.interruption = startThread(worker);
         isThreadComing = worker.interruption != null;
       }
+    }
+    if (testClock != null) {
+      testClock.work().note(this, isThreadComing || schedule.awaitsPartitions());
+    }
+  }
+
+  private void holdTestClock(Job job) {
+    if (testClock != null) {
+      testClock.work().noteBusy(job, HOLDS_TEST_CLOCK);
     }
   }
 
@@ -153,6 +168,7 @@ final class CallRunner {
         job.hasTimedOut = true;
         job.until = environment.nanos() + PATIENCE_NANOS;
         timedOut++;
+        holdTestClock(job);
         schedule.noteTrouble(job, Cause.TIMING_OUT, "");
         CallLog.isInterrupted(job, reason.apply(job));
         if (job.interruption != null) {
@@ -211,6 +227,7 @@ final class CallRunner {
           job.runsUntilDeadline = millisLeft < limits.timeout().toMillis();
           job.interruption = Objects.requireNonNull(interruption);
           job.cancellation = null;
+          holdTestClock(job);
           nextEnd = Math.min(nextEnd, job.until);
         } else if (isClosed) {
           woken.complete(false);
@@ -276,6 +293,12 @@ final class CallRunner {
   }
 
   private void end(
+      Job job, Tracing.Span span, @Nullable Object command, @Nullable Throwable failure) {
+    conclude(job, span, command, failure);
+    TestClock.note(testClock, job, false);
+  }
+
+  private void conclude(
       Job job, Tracing.Span span, @Nullable Object command, @Nullable Throwable failure) {
     if (failure != null) {
       span.end(failure);

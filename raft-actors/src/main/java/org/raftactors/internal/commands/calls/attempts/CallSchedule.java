@@ -346,6 +346,11 @@ final class CallSchedule {
     resume(job.queue);
   }
 
+  /** Tells whether a partition is reading calls, or storing outcomes. */
+  boolean awaitsPartitions() {
+    return bytesOnTheWay > 0 || queues.stream().anyMatch(queue -> queue.isReading);
+  }
+
   /** Tells whether the heap has no room for further outcomes and their requests. */
   boolean isFullOfOutcomes() {
     return bytesOnTheWay >= HEAVIEST_ON_THE_WAY;

@@ -3,21 +3,24 @@ package org.raftactors.internal.commands.calls.attempts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
 
 /** The environment of the calls in an actor system. */
-record ProcessCalls(ProcessEnvironment process) implements CallEnvironment {
+record ProcessCalls(ProcessEnvironment process, @Nullable TestClock testClock)
+    implements CallEnvironment {
 
   private static final Duration IDLE = Duration.ofSeconds(10);
 
   @Override
   public long nanos() {
-    return process.nanoTime();
+    return testClock == null ? process.nanoTime() : testClock.nanos();
   }
 
   @Override
   public long wallClockMillis() {
-    return process.currentTimeMillis();
+    return testClock == null ? process.currentTimeMillis() : testClock.wallClockMillis();
   }
 
   @Override
@@ -32,6 +35,9 @@ record ProcessCalls(ProcessEnvironment process) implements CallEnvironment {
 
   @Override
   public Runnable after(long nanos, Runnable task) {
+    if (testClock != null) {
+      return testClock.after(Duration.ofNanos(nanos), task)::cancel;
+    }
     CompletableFuture<Void> timer = process.timer(nanos);
     var unused = timer.thenRunAsync(task, process.executor());
     return () -> timer.cancel(false);

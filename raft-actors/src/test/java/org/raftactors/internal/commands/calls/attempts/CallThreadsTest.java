@@ -30,7 +30,7 @@ class CallThreadsTest {
   private static final Duration SHORT = Duration.ofMillis(50);
   private static final Duration LONG = Duration.ofHours(1);
 
-  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real()));
+  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real(), null));
 
   @AfterEach
   void close() {

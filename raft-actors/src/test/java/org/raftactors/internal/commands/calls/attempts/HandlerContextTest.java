@@ -22,7 +22,7 @@ class HandlerContextTest {
 
   private final ClassLoader classes = Attempts.class.getClassLoader();
   private final ClassLoader foreign = new ClassLoader(classes) {};
-  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real()));
+  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real(), null));
   private final List<ClassLoader> seen = new CopyOnWriteArrayList<>();
 
   @AfterEach

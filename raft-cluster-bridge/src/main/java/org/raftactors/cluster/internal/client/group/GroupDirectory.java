@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -31,6 +32,7 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.SinglePartitionMap;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.process.TestClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +79,10 @@ public final class GroupDirectory implements Routes, ClientHost {
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
   private volatile Set<ActorRef<RaftPartition.Command>> tracing = Set.of();
   private volatile boolean records;
+
+  /** The replicas that a test has cut off. */
+  private final Set<ReplicaId> cut = ConcurrentHashMap.newKeySet();
+
   private final AtomicLong epoch = new AtomicLong(1);
 
   GroupDirectory(String name, int replicas, Duration deadline, ConnectionWatch connections) {
@@ -183,6 +189,7 @@ public final class GroupDirectory implements Routes, ClientHost {
                 voters.stream()
                     .filter(id -> listing.isForKey(key(id)))
                     .forEach(id -> note(id, listing, context.getSystem().address()));
+                TestClock.noteChange(TestClock.of(context.getSystem()));
                 return Behaviors.same();
               });
         });
@@ -210,8 +217,23 @@ public final class GroupDirectory implements Routes, ClientHost {
                 () -> listed.remove(id));
   }
 
-  private Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
+  public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
     return Optional.ofNullable(listed.get(replica)).map(Listed::ref);
+  }
+
+  /** Returns the replicas that a test has cut off from each other and from clients, to change. */
+  public Set<ReplicaId> cut() {
+    return cut;
+  }
+
+  private @Nullable Listed unlessCut(ReplicaId replica) {
+    return cut.contains(replica) ? null : listed.get(replica);
+  }
+
+  /** Lists the replicas that are not cut off, or none unless they are a majority. */
+  List<ActorRef<RaftPartition.Command>> majority() {
+    var found = voters.stream().flatMap(id -> use(id).stream()).toList();
+    return found.size() > voters.size() / 2 ? found : List.of();
   }
 
   public ReplicaLookup lookup() {
@@ -219,6 +241,11 @@ public final class GroupDirectory implements Routes, ClientHost {
       @Override
       public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
         return GroupDirectory.this.find(replica);
+      }
+
+      @Override
+      public boolean isCut(ReplicaId from, ReplicaId to) {
+        return cut.contains(from) || cut.contains(to);
       }
 
       @Override
@@ -243,7 +270,7 @@ public final class GroupDirectory implements Routes, ClientHost {
   public ReplicaId nearest(MappedPartition partition) {
     ReplicaId nearest = voters.get(0);
     for (ReplicaId id : voters) {
-      Listed replica = listed.get(id);
+      Listed replica = unlessCut(id);
       if (replica != null && replica.ref().path().address().hasLocalScope()) {
         return id;
       } else if (replica != null && replica.reachable()) {
@@ -255,7 +282,7 @@ public final class GroupDirectory implements Routes, ClientHost {
 
   @Override
   public boolean isWell(MappedReplica replica) {
-    Listed found = listed.get(replica.id());
+    Listed found = unlessCut(replica.id());
     return found != null && found.reachable();
   }
 
@@ -295,7 +322,8 @@ public final class GroupDirectory implements Routes, ClientHost {
 
   /** Finds a replica for a client, which is about to send to it. */
   private Optional<ActorRef<RaftPartition.Command>> use(ReplicaId replica) {
-    Optional<ActorRef<RaftPartition.Command>> found = find(replica);
+    Optional<ActorRef<RaftPartition.Command>> found =
+        Optional.ofNullable(unlessCut(replica)).map(Listed::ref);
     found.ifPresent(connections::uses);
     return found;
   }

@@ -21,6 +21,7 @@ import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.settings.PartitionSection;
 import org.raftactors.internal.support.settings.SettingsReader;
 
@@ -96,6 +97,17 @@ public final class Groups implements Extension {
     Known known = new Known(name, directory, new WeakReference<>(engine), follower);
     groups.put(name, known);
     forgetWhenDropped(known);
+    TestClock clock = TestClock.of(system);
+    if (clock != null) {
+      // Without a majority, only the clock can end a request.
+      clock
+          .work()
+          .watch(
+              () ->
+                  !directory.majority().isEmpty()
+                      && (GroupLeader.find(system, directory).isEmpty()
+                          || engine.hasOpenRequests()));
+    }
     return new Shared(directory, engine);
   }
 

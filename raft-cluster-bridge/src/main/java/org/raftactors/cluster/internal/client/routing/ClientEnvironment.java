@@ -16,6 +16,7 @@ import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.clientlink.LeaderNews;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
@@ -35,6 +36,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param executor for what timers do
  * @param process supplies the clock, precise timers and randomness
  * @param epoch the monotonic clock's reading when the client was made
+ * @param testClock its time counts in addition to real time, in which retries have to go on
  */
 public record ClientEnvironment(
     ClientSettings settings,
@@ -50,11 +52,12 @@ public record ClientEnvironment(
     Scheduler scheduler,
     ExecutionContextExecutor executor,
     ProcessEnvironment process,
-    long epoch) {
+    long epoch,
+    @Nullable TestClock testClock) {
 
   /** Monotonic nanoseconds, from 0. */
   public long now() {
-    return process.nanoTime() - epoch;
+    return process.nanoTime() - epoch + (testClock == null ? 0 : testClock.nanos());
   }
 
   /** The most that a message with several commands carries. */
@@ -86,6 +89,10 @@ public record ClientEnvironment(
 
   /** Runs something in the inbox, later. */
   public Cancellable schedule(long nanos, Inbox.Task task) {
-    return scheduler.scheduleOnce(Duration.ofNanos(nanos), () -> inbox.put(task), executor);
+    Duration delay = Duration.ofNanos(nanos);
+    Runnable put = () -> inbox.put(task);
+    return testClock == null
+        ? scheduler.scheduleOnce(delay, put, executor)
+        : testClock.atLatest(delay, put, executor);
   }
 }

@@ -26,6 +26,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.post.WatchAnswer;
 import org.raftactors.core.post.WatchRequest;
+import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.util.BackOff;
 
 /**
@@ -132,11 +133,13 @@ final class Watcher {
     if (timer != null) {
       timer.cancel();
     }
+    Duration delay = Duration.ofNanos(nanos);
+    Runnable look = () -> client.run(this::look);
+    TestClock clock = environment.testClock();
     timer =
-        environment
-            .scheduler()
-            .scheduleOnce(
-                Duration.ofNanos(nanos), () -> client.run(this::look), environment.executor());
+        clock == null
+            ? environment.scheduler().scheduleOnce(delay, look, environment.executor())
+            : clock.realTimer(delay, look, environment.executor());
   }
 
   private void look() {

@@ -108,7 +108,8 @@ class RoundSenderTest {
         (Scheduler) scheduler,
         null,
         ProcessEnvironment.real(),
-        System.nanoTime());
+        System.nanoTime(),
+        null);
   }
 
   private record NoReplicas(ClusterMap map) implements Routes {

@@ -1,0 +1,108 @@
+package org.raftactors.cluster.testkit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.pattern.Patterns;
+import org.raftactors.cluster.RaftGroup;
+import org.raftactors.cluster.internal.client.group.GroupDirectory;
+import org.raftactors.cluster.internal.client.group.GroupLeader;
+import org.raftactors.cluster.internal.client.group.Groups;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.process.TestClock;
+
+/**
+ * Brings faults to a {@link RaftGroup} whose replicas run in one actor system, such as that of
+ * Pekko's {@code ActorTestKit}. The test or its own actors spawn the replicas. To start a stopped
+ * replica again, spawn {@code group.replica(number)} again.
+ *
+ * <p>It works with and without Pekko's {@code ManualTime}. A method that waits does so in real
+ * time, and throws an {@link AssertionError} after a minute.
+ */
+public final class GroupTestKit {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final Waiting waiting = new Waiting(PATIENCE, List.of());
+  private final ActorSystem<?> system;
+  private final String name;
+  private final GroupDirectory group;
+
+  private GroupTestKit(ActorSystem<?> system, String name, int replicas) {
+    this.system = system;
+    this.name = name;
+    this.group = Groups.get(system).named(name, replicas).directory();
+  }
+
+  /**
+   * Returns the kit for a group, whose replicas need not be spawned yet.
+   *
+   * @param system runs the replicas
+   * @param name as in {@link RaftGroup#of}
+   * @param replicas as in {@link RaftGroup#of}
+   * @return the kit
+   */
+  public static GroupTestKit of(ActorSystem<?> system, String name, int replicas) {
+    return new GroupTestKit(system, name, replicas);
+  }
+
+  /** {@return the number of the leader, once a majority runs and is connected, and has one} */
+  public int leader() {
+    ReplicaId leader =
+        waiting.until("a leader of group '" + name + "'", () -> GroupLeader.find(system, group));
+    return (int) leader.value();
+  }
+
+  /**
+   * Stops the actor of a replica, and waits until it has stopped. Its data stays.
+   *
+   * @param number of a replica that has been spawned
+   */
+  public void stop(int number) {
+    ReplicaId id = idOf(number);
+    String replica = "replica " + number + " of group '" + name + "'";
+    var actor = waiting.until(replica, () -> group.find(id));
+    waiting.result(
+        "the end of " + replica, Patterns.gracefulStop(Adapter.toClassic(actor), PATIENCE));
+    waiting.until(
+        "the end of " + replica,
+        () -> group.find(id).equals(Optional.of(actor)) ? Optional.empty() : Optional.of(id));
+  }
+
+  /**
+   * Cuts a replica off from the other replicas, and from new requests. It goes on running, and a
+   * leader steps down as it would in production. The cut lasts until {@link #heal}, also if the
+   * replica is started again.
+   *
+   * @param number from 1 to the number of replicas
+   */
+  public void cut(int number) {
+    group.cut().add(idOf(number));
+    TestClock.noteChange(TestClock.of(system));
+  }
+
+  /** Reconnects all replicas. */
+  public void heal() {
+    group.cut().clear();
+    TestClock.noteChange(TestClock.of(system));
+  }
+
+  /** {@return the time of the group; with {@code ManualTime}, only {@code timePasses} moves it} */
+  public Instant now() {
+    TestClock clock = TestClock.of(system);
+    return clock == null ? Instant.now() : Instant.ofEpochMilli(clock.wallClockMillis());
+  }
+
+  private ReplicaId idOf(int number) {
+    int replicas = group.voters().size();
+    if (number < 1 || number > replicas) {
+      throw new IllegalArgumentException(
+          "number = %s: the replicas of group '%s' have the numbers 1 to %s"
+              .formatted(number, name, replicas));
+    }
+    return new ReplicaId(number);
+  }
+}
