@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,13 +108,12 @@ class ThreadRulesTest {
 
   @Test
   void webServer_passesTheOpenersValuesToNoThread() throws Exception {
-    Thread opener = Thread.currentThread();
-    List<Throwable> heirs = new CopyOnWriteArrayList<>();
+    List<String> heirs = new CopyOnWriteArrayList<>();
     var tenant =
         new InheritableThreadLocal<String>() {
           @Override
           protected String childValue(String value) {
-            heirs.add(new Throwable("a thread has inherited from " + opener));
+            heirs.add(Arrays.toString(Thread.currentThread().getStackTrace()));
             return value;
           }
         };

@@ -39,6 +39,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.http.Connections.Connection;
+import org.raftactors.internal.support.process.Threads;
 
 /**
  * Serves {@link WebRoutes} over HTTP/1.1, with Vert.x. Open it in {@link
@@ -121,7 +122,7 @@ public final class WebServer implements AutoCloseable {
           .listen(SocketAddress.inetSocketAddress(address))
           .await();
     } catch (Exception e) {
-      vertx.close().await();
+      Threads.withoutLocals(vertx::close).await();
       throw new IOException("cannot listen at " + host + ":" + port + ": " + e, e);
     }
     int pause = Connections.SWEEP_SECONDS;
@@ -204,7 +205,7 @@ public final class WebServer implements AutoCloseable {
     all.completeOnTimeout(null, end - System.nanoTime(), NANOSECONDS).join();
     underWay.values().forEach(reply -> reply.complete(NO_OUTCOME));
     transport.thread.submit(() -> {}).awaitUninterruptibly(); // Those replies are then written.
-    vertx.close().toCompletionStage().toCompletableFuture().join();
+    Threads.withoutLocals(vertx::close).toCompletionStage().toCompletableFuture().join();
   }
 
   private void accept(Channel channel) {
