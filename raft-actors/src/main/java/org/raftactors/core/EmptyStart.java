@@ -54,7 +54,9 @@ final class EmptyStart {
   private final ReplicaState state;
   private final Map<ReplicaId, AppendRejected> answers = new HashMap<>();
   private long question;
-  private long askAt = ReplicaState.NEVER;
+
+  /** The time of the next questions, or never once the replica has stopped asking. */
+  long askAt = ReplicaState.NEVER;
 
   EmptyStart(ReplicaState state) {
     this.state = state;
@@ -78,10 +80,6 @@ final class EmptyStart {
 
   boolean lasts() {
     return asks() || abstains();
-  }
-
-  long nextDeadline() {
-    return askAt;
   }
 
   void onTick() {

@@ -929,7 +929,7 @@ public final class RaftCore {
       return ReplicaState.NEVER;
     }
     long deadline = state.isLeader() ? replica.heartbeats.dueAt() : state.electionDeadline();
-    deadline = Math.min(deadline, state.emptyStart.nextDeadline());
+    deadline = Math.min(deadline, state.emptyStart.askAt);
     if (asleep() != null) {
       deadline = ReplicaState.NEVER;
     }

@@ -264,7 +264,7 @@ final class RunningReplica<C, Q, R> {
     if (rejects) {
       RejectCause cause = RejectCause.REPLICA_EMPTY;
       incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
-      CoreAnswers.refuse(message, cause, answers.soon(), cause::description);
+      CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
     }
     return rejects;
   }

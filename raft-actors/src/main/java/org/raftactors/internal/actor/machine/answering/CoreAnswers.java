@@ -53,11 +53,6 @@ public final class CoreAnswers {
     this.afterElection = Duration.ofNanos(settings.core().electionTimeoutMin());
   }
 
-  /** Wait before a retry that may succeed at any moment. */
-  public Duration soon() {
-    return soon;
-  }
-
   /** Wait before a retry that may need an election first. */
   public Duration afterElection() {
     return afterElection;
