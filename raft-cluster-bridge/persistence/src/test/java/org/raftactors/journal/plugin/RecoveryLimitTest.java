@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
@@ -57,7 +58,10 @@ class RecoveryLimitTest {
 
   @Test
   void actorsOfTheNodeAndOfSharding_recover_whileEntitiesWaitForAPermit() {
-    try (var journal = new ScriptedJournal(LIMIT + 1)) {
+    // A classic persistent actor stands for the replica, and needs a mailbox with a deque.
+    String mailbox =
+        "\nraft-actors.mailbox.mailbox-type = org.apache.pekko.dispatch.UnboundedDequeBasedMailbox";
+    try (var journal = new ScriptedJournal(LIMIT + 1 + mailbox)) {
       journal.entity("holder", "event").stop();
       start(journal, "holder");
       until(() -> begun.get() == 1);
@@ -187,7 +191,7 @@ class RecoveryLimitTest {
   }
 
   private void start(ScriptedJournal journal, String name) {
-    start(journal, name, "pekko.actor.default-mailbox");
+    start(journal, name, Deploy.NoMailboxGiven());
   }
 
   private void start(ScriptedJournal journal, String name, String mailbox) {
