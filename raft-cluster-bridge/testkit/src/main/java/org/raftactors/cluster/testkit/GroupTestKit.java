@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.cluster.RaftGroup;
-import org.raftactors.cluster.internal.client.group.GroupDirectory;
 import org.raftactors.cluster.internal.client.group.GroupLeader;
 import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
@@ -29,12 +28,14 @@ public final class GroupTestKit {
   private final Waiting waiting = new Waiting(PATIENCE, List.of());
   private final ActorSystem<?> system;
   private final String name;
-  private final GroupDirectory group;
+
+  /** All of it, because the actor system would otherwise forget a group that has no replica. */
+  private final Groups.Shared group;
 
   private GroupTestKit(ActorSystem<?> system, String name, int replicas) {
     this.system = system;
     this.name = name;
-    this.group = Groups.get(system).named(name, replicas).directory();
+    this.group = Groups.get(system).named(name, replicas);
   }
 
   /**
@@ -52,7 +53,8 @@ public final class GroupTestKit {
   /** {@return the number of the leader, once a majority runs and is connected, and has one} */
   public int leader() {
     ReplicaId leader =
-        waiting.until("a leader of group '" + name + "'", () -> GroupLeader.find(system, group));
+        waiting.until(
+            "a leader of group '" + name + "'", () -> GroupLeader.find(system, group.directory()));
     return (int) leader.value();
   }
 
@@ -64,12 +66,15 @@ public final class GroupTestKit {
   public void stop(int number) {
     ReplicaId id = idOf(number);
     String replica = "replica " + number + " of group '" + name + "'";
-    var actor = waiting.until(replica, () -> group.find(id));
+    var actor = waiting.until(replica, () -> group.directory().find(id));
     waiting.result(
         "the end of " + replica, Patterns.gracefulStop(Adapter.toClassic(actor), PATIENCE));
     waiting.until(
         "the end of " + replica,
-        () -> group.find(id).equals(Optional.of(actor)) ? Optional.empty() : Optional.of(id));
+        () ->
+            group.directory().find(id).equals(Optional.of(actor))
+                ? Optional.empty()
+                : Optional.of(id));
   }
 
   /**
@@ -80,13 +85,13 @@ public final class GroupTestKit {
    * @param number from 1 to the number of replicas
    */
   public void cut(int number) {
-    group.cut().add(idOf(number));
+    group.directory().cut().add(idOf(number));
     TestClock.noteChange(TestClock.of(system));
   }
 
   /** Reconnects all replicas. */
   public void heal() {
-    group.cut().clear();
+    group.directory().cut().clear();
     TestClock.noteChange(TestClock.of(system));
   }
 
@@ -97,7 +102,7 @@ public final class GroupTestKit {
   }
 
   private ReplicaId idOf(int number) {
-    int replicas = group.voters().size();
+    int replicas = group.directory().voters().size();
     if (number < 1 || number > replicas) {
       throw new IllegalArgumentException(
           "number = %s: the replicas of group '%s' have the numbers 1 to %s"

@@ -34,7 +34,7 @@ import org.raftactors.internal.support.settings.SettingsReader;
  */
 public final class Groups implements Extension {
 
-  /** The shared parts of one group. */
+  /** The shared parts of one group. The directory is kept up to date while the engine is held. */
   public record Shared(GroupDirectory directory, ClientEngine engine) {}
 
   private record Known(

@@ -17,6 +17,7 @@ class GroupTracesTest {
   private static final Duration CEILING = Duration.ofMinutes(3);
 
   private final ActorTestKit kit = ActorTestKit.create();
+  private final Groups.Shared group = Groups.get(kit.system()).named("shop", 1);
 
   @AfterEach
   void stop() {
@@ -25,7 +26,7 @@ class GroupTracesTest {
 
   @Test
   void client_sendsNoTrace_whileAReplicaHasNotOfferedToTakeThem() {
-    GroupDirectory directory = Groups.get(kit.system()).named("shop", 1).directory();
+    GroupDirectory directory = group.directory();
     ReplicaId id = new ReplicaId(1);
     var replica = kit.<RaftPartition.Command>createTestProbe().getRef();
 
