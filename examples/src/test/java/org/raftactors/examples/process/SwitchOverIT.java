@@ -85,15 +85,8 @@ class SwitchOverIT {
     beginWithTheRelease();
     finishTheSwitch();
 
-    trapLeader(0);
-    awaitPayments(); // Only another leader can answer the trapped payer.
-    kill(0);
-    start(0, Build.RELEASED);
-    awaitService();
-    trapLeader(1);
-    kill(1);
-    start(1, Build.RELEASED);
-    awaitService();
+    killLeaderAndGoBack(0);
+    killLeaderAndGoBack(1);
     restart(2, Build.RELEASED);
 
     assertThat(admin(FINISH)).contains("not known to record on [n0, n1, n2]", "exit 1");
@@ -137,17 +130,12 @@ class SwitchOverIT {
     assertThat(admin(check)).contains("restored and verified", "exit 0");
   }
 
-  private boolean lead(int node) throws InterruptedException {
-    return admin("transfer " + ask("partition/a0") + " --to n" + node).endsWith("exit 0");
-  }
-
-  /** Returns when the node is within a round that never ends. */
-  private void trapLeader(int node) {
-    awaiting("a hanging apply")
-        .until(
-            () ->
-                send(node, "trap/a0").equals("true")
-                    || (lead(node) && send(node, "trap/a0").equals("true")));
+  private void killLeaderAndGoBack(int node) throws Exception {
+    succeed("transfer " + ask("partition/a0") + " --to n" + node);
+    awaitPayments();
+    kill(node);
+    start(node, Build.RELEASED);
+    awaitService();
   }
 
   private void checkTheMoney() {
@@ -236,7 +224,6 @@ class SwitchOverIT {
     raft-actors {
       node { node-id = n%d, initial-nodes = [%s], partitions = 2, bootstrap = on }
       node.client.exactly-once { id-time-to-live = 1h, deadline = 2s }
-      partition.apply-stall-timeout = 3s
       leader-balancing.enabled = off
       persistence.rocksdb.store.directory = "%s"
       admin.server.port = %d

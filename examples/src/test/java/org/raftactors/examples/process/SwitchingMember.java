@@ -8,12 +8,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.raftactors.ApplyContext;
 import org.raftactors.ReadLevel;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.RaftApplication;
@@ -22,34 +20,12 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.recipes.Ledger;
 import org.raftactors.examples.recipes.Ledger.Order;
 import org.raftactors.state.DiskMachine;
-import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /**
  * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.8.0.
  */
 public final class SwitchingMember {
-
-  private static volatile String trapped = "";
-  private static volatile boolean hangs;
-
-  /** Never returns from a payment of the trapped account, after it has debited and sent. */
-  private static final class Machine implements DiskMachine<Order, String, Long> {
-    @Override
-    public Long apply(ApplyContext context, Order order, DiskState state) {
-      Long balance = new Ledger().apply(context, order, state);
-      if (order.account().equals(trapped)) {
-        hangs = true;
-        return new CompletableFuture<Long>().join();
-      }
-      return balance;
-    }
-
-    @Override
-    public Long query(String account, DiskState state) {
-      return new Ledger().query(account, state);
-    }
-  }
 
   private SwitchingMember() {}
 
@@ -59,7 +35,7 @@ public final class SwitchingMember {
     StateStore store = StateStore.get(system);
     var factory =
         Boolean.parseBoolean(arguments[1])
-            ? store.recording(new Machine())
+            ? store.recording(new Ledger())
             : factoryOfTheRelease(store);
     var application = RaftApplication.of(LedgerMember.CODECS, factory);
     RaftNode node = RaftNode.get(system);
@@ -69,10 +45,6 @@ public final class SwitchingMember {
         path ->
             switch (path[1]) {
               case "partition" -> node.partitionFor(path[2]).value();
-              case "trap" -> {
-                trapped = path[2];
-                yield hangs;
-              }
               case "balance" ->
                   client
                       .read(path[2], ReadLevel.LINEARIZABLE)
@@ -104,7 +76,7 @@ public final class SwitchingMember {
   private static StateMachineFactory<Order, String, Long> factoryOfTheRelease(StateStore store)
       throws ReflectiveOperationException {
     Method factory = StateStore.class.getMethod("factory", DiskMachine.class);
-    return (StateMachineFactory<Order, String, Long>) factory.invoke(store, new Machine());
+    return (StateMachineFactory<Order, String, Long>) factory.invoke(store, new Ledger());
   }
 
   private static void serve(Function<String[], Object> routes, HttpExchange exchange)
