@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /**
  * The command line of a node as configuration. The rest comes from {@code application.conf} and the
@@ -64,7 +64,7 @@ public record NodeConfig(
     // there: a section that is defined by another one follows it.
     Config own = ConfigFactory.parseMap(settings, "the command line").withFallback(application());
     Config loaded = ConfigFactory.load(own);
-    if (!Security.hasTls(loaded)) {
+    if (!NodeSecurity.hasTls(loaded)) {
       return loaded;
     }
     // As if application.conf included the file for TLS.

@@ -38,7 +38,7 @@ public final class NodeTls {
 
   private static final String NODE_ID = "raft-actors.node.node-id";
 
-  private static final Logger logger = LoggerFactory.getLogger(Security.class);
+  private static final Logger logger = LoggerFactory.getLogger(NodeSecurity.class);
 
   private record Credentials(
       Identity identity,
@@ -62,9 +62,9 @@ public final class NodeTls {
   NodeTls(Config config, InstantSource clock, Refusals refusals) {
     this.clock = clock;
     this.refusals = refusals;
-    self = Security.isSet(config, NODE_ID) ? Set.of(config.getString(NODE_ID)) : Set.of();
+    self = NodeSecurity.isSet(config, NODE_ID) ? Set.of(config.getString(NODE_ID)) : Set.of();
     List<String> settings =
-        Security.isSet(config, CRL)
+        NodeSecurity.isSet(config, CRL)
             ? List.of(CERTIFICATE, KEY, CA, CRL)
             : List.of(CERTIFICATE, KEY, CA);
     files = new WatchedFiles<>(config, settings, this::parse);

@@ -30,7 +30,7 @@ final class Refusals {
 
   private record Lines(Instant since, int count) {}
 
-  private static final Logger logger = LoggerFactory.getLogger(Security.class);
+  private static final Logger logger = LoggerFactory.getLogger(NodeSecurity.class);
 
   private static final int KINDS = 32;
   private static final int LINES_AN_HOUR = 10;

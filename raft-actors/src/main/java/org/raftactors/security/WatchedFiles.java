@@ -22,7 +22,7 @@ final class WatchedFiles<T> implements Supplier<T> {
     T parse(List<TextFile> files, @Nullable T previous);
   }
 
-  private static final Logger logger = LoggerFactory.getLogger(Security.class);
+  private static final Logger logger = LoggerFactory.getLogger(NodeSecurity.class);
 
   private final Parser<T> parser;
   private List<TextFile> taken;
@@ -33,7 +33,7 @@ final class WatchedFiles<T> implements Supplier<T> {
   WatchedFiles(Config config, List<String> settings, Parser<T> parser) {
     this.parser = parser;
     for (String setting : settings) {
-      if (!Security.isSet(config, setting)) {
+      if (!NodeSecurity.isSet(config, setting)) {
         throw new IllegalArgumentException(setting + " is empty, but must name a file");
       }
     }

@@ -317,7 +317,7 @@ class NodeTlsTest {
   @Test
   void nodeThatStartsWithAnUnreadPart_reportsItAndStillRenews() throws Exception {
     n1.write("ca", ca.certificate + "0\1\2\6");
-    Security restarted = n1.start("n1");
+    NodeSecurity restarted = n1.start("n1");
     n1.install(ca.issue("n1", 30));
     restarted.refresh();
     restarted.refresh();

@@ -43,7 +43,7 @@ public final class TestCa {
   /** A node with files and a clock of its own, which looks at them only when it is told to. */
   public static final class Node {
     final Path directory;
-    final Security security;
+    final NodeSecurity security;
     volatile Instant now = START.plusSeconds(1);
 
     Node(Path parent, String id, Issued issued, TestCa trusted) throws Exception {
@@ -55,12 +55,12 @@ public final class TestCa {
     }
 
     /** Reads the files as a new process would. */
-    Security start(String id) {
+    NodeSecurity start(String id) {
       Map<String, String> settings = new HashMap<>(Map.of("raft-actors.node.node-id", id));
       for (String file : List.of("certificate", "key", "ca", "crl")) {
         settings.put("raft-actors.security.tls." + file, directory.resolve(file).toString());
       }
-      return new Security(
+      return new NodeSecurity(
           ConfigFactory.parseMap(settings).withFallback(ConfigFactory.defaultReference()),
           () -> now);
     }

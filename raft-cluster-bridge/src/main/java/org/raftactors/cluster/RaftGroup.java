@@ -20,7 +20,7 @@ import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /**
  * One partition whose replicas the application spawns as ordinary actors, without a {@link
@@ -152,7 +152,7 @@ public final class RaftGroup<C, Q, R> {
           "number = %d: the replicas of group '%s' have the numbers 1 to %d"
               .formatted(number, name, replicas));
     }
-    Security.get(system).checkRemoting(system.address());
+    NodeSecurity.get(system).checkRemoting(system.address());
     String snapshots = settings.snapshots().directory();
     if (!snapshots.isBlank()) {
       GroupSize.record(ProcessEnvironment.of(system).path(snapshots), name, replicas);

@@ -21,7 +21,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.http.WebRoutes;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.state.StateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +80,7 @@ public final class KvNode {
       PortCheck.require(
           "--port", config.getString(BIND + "hostname"), config.getInt(BIND + "port"));
       PortCheck.require("--http-port", parsed.bind(), parsed.httpPort());
-      Security.checkFiles(config);
+      NodeSecurity.checkFiles(config);
       system = ActorSystem.create(Behaviors.empty(), "kv", config);
     } catch (Exception e) { // Pekko throws checked ones, too
       fail(1, reason(e));

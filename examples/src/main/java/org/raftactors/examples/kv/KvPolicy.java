@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.http.WebPolicy;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.RefusalReason;
-import org.raftactors.security.Security;
 
 /** The limits of the service's port, who may use it, and the form of the server's own errors. */
 final class KvPolicy implements WebPolicy {
@@ -30,7 +30,7 @@ final class KvPolicy implements WebPolicy {
 
   private final KvLimits limits;
   private final KvAccess access;
-  private final Security security;
+  private final NodeSecurity security;
   private final int targetBytes;
   private final int connections;
 
@@ -39,7 +39,7 @@ final class KvPolicy implements WebPolicy {
     Config parsing = http.getConfig("server.parsing").withFallback(http.getConfig("parsing"));
     this.limits = limits;
     this.access = access;
-    this.security = Security.get(system);
+    this.security = NodeSecurity.get(system);
     this.targetBytes = Math.toIntExact(parsing.getBytes("max-uri-length"));
     this.connections = http.getInt("server.max-connections");
   }

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.admin.server.HttpsSettings;
 import org.raftactors.http.WebRoutes;
 import org.raftactors.http.WebServer;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /**
  * Opens the HTTP port of the service, and closes it with the actor system. It does not use {@code
@@ -38,7 +38,7 @@ final class KvServer {
       throws IOException {
     Supplier<SSLEngine> tls = HttpsSettings.engines(system, "kv.https").orElse(null);
     if (tls == null) {
-      Security.get(system).checkPlainText("HTTP", host);
+      NodeSecurity.get(system).checkPlainText("HTTP", host);
     }
     KvAccess access = new KvAccess(system, InetAddress.getByName(host), port);
     OperatorRoutes operators = new OperatorRoutes(system, access.guarded(backend.adminRoutes()));

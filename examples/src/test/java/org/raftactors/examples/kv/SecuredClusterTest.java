@@ -40,8 +40,8 @@ import org.raftactors.cluster.Started;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.security.NodeDirectory;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.PeerEngine;
-import org.raftactors.security.Security;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Nodes of the service with TLS and tokens, in this JVM. */
@@ -79,7 +79,7 @@ class SecuredClusterTest {
           .atMost(CEILING)
           .untilAsserted(
               () ->
-                  assertThat(Security.get(system).status().refusals())
+                  assertThat(NodeSecurity.get(system).status().refusals())
                       .anyMatch(
                           each -> each.reason().equals(reason) && each.detail().contains(detail)));
     }
@@ -260,7 +260,7 @@ class SecuredClusterTest {
       n1.awaitRefusal("plain-text", "does not speak TLS");
     }
     String cluster = n1.started().toCompletableFuture().join().clusterId();
-    PeerEngine nobody = Security.get(n1.system()).tls().orElseThrow().accepting("link", "");
+    PeerEngine nobody = NodeSecurity.get(n1.system()).tls().orElseThrow().accepting("link", "");
     long group = NodeDirectory.group(cluster, new PartitionId(1));
     await().atMost(CEILING).until(() -> !nobody.mayHost(group, new ReplicaId(2)));
     n1.awaitRefusal("wrong-name", "a replica of node n2");

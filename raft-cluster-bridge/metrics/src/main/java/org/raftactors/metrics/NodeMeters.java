@@ -18,7 +18,7 @@ import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /** All meters of one node in one registry. Used under the lock of the binder. */
 final class NodeMeters {
@@ -116,7 +116,7 @@ final class NodeMeters {
         "raft.resident.memory.bytes",
         "Resident memory of the process, including RocksDB; NaN except on Linux",
         ResidentMemory::bytes);
-    Security security = Security.get(system);
+    NodeSecurity security = NodeSecurity.get(system);
     meters.time(
         "raft.certificate.remaining",
         "Time until the node's certificate expires; NaN without TLS",

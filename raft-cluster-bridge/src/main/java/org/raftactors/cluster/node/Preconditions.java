@@ -18,7 +18,7 @@ import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.internal.support.settings.SettingsReader;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,7 +114,7 @@ public final class Preconditions {
 
   private static void checkEncryption(ActorSystem<?> system, String host) {
     Config config = system.settings().config();
-    Security security = Security.get(system);
+    NodeSecurity security = NodeSecurity.get(system);
     String transport = config.getString(TRANSPORT);
     boolean encrypted = transport.equalsIgnoreCase("tls-tcp");
     if (security.tls().isPresent()) {

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.internal.support.settings.DiscoverySettings;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ public final class RemotePreconditions {
 
   private static void checkEncryption(ActorSystem<?> system) {
     Config config = system.settings().config();
-    Security security = Security.get(system);
+    NodeSecurity security = NodeSecurity.get(system);
     boolean encrypted = config.getString(ARTERY + "transport").equalsIgnoreCase("tls-tcp");
     String key = ARTERY + (encrypted ? "ssl.ssl-engine-provider" : "transport");
     if (security.tls().isPresent() && !config.getString(key).equals(RemotingTls.class.getName())) {

@@ -5,9 +5,9 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.raftactors.cluster.pekko.HandshakeDeadline;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.PeerEngine;
-import org.raftactors.security.Security;
 import scala.Option;
 
 /**
@@ -25,7 +25,7 @@ public final class RemotingTls implements SSLEngineProvider {
   public RemotingTls(ActorSystem system) {
     deadline = new HandshakeDeadline(system);
     tls =
-        Security.get(system)
+        NodeSecurity.get(system)
             .tls()
             .orElseThrow(
                 () ->

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /** A process that makes its load through a client without a replica. */
 final class RemoteLoader {
@@ -57,7 +57,7 @@ final class RemoteLoader {
             0,
             "raft-actors.remote.nodes",
             List.of(nodes.split(",", -1)));
-    boolean tls = Security.hasTls(ConfigFactory.systemProperties());
+    boolean tls = NodeSecurity.hasTls(ConfigFactory.systemProperties());
     return ConfigFactory.load(
         ConfigFactory.parseMap(settings)
             .withFallback(

@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import org.raftactors.codec.PayloadLimit;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,7 +122,7 @@ record LinkSettings(
           .matches("on|true|yes");
     }
     // Links must bypass neither the encryption of Pekko's remoting nor a test's network faults.
-    return (config.getString(ARTERY + ".transport").equals("tcp") || Security.hasTls(config))
+    return (config.getString(ARTERY + ".transport").equals("tcp") || NodeSecurity.hasTls(config))
         && !config.getBoolean(ARTERY + ".advanced.test-mode");
   }
 }

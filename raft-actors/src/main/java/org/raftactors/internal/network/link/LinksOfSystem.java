@@ -14,8 +14,8 @@ import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.NodeTls;
-import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,15 +65,15 @@ public final class LinksOfSystem implements Extension {
     if (own.host().isEmpty()) {
       return ReplicaLinks.NONE;
     }
-    Security.get(system).checkRemoting(own); // replicas use it whenever they have no link
+    NodeSecurity.get(system).checkRemoting(own); // replicas use it whenever they have no link
     Config config = system.settings().config();
     LinkSettings settings = LinkSettings.of(config, own.host().get());
     if (!settings.enabled()) {
       return ReplicaLinks.NONE;
     }
-    NodeTls tls = Security.get(system).tls().orElse(null);
+    NodeTls tls = NodeSecurity.get(system).tls().orElse(null);
     if (tls == null) {
-      Security.get(system).checkPlainText("replication links", settings.bindHost());
+      NodeSecurity.get(system).checkPlainText("replication links", settings.bindHost());
     }
     Executor blocking = OwnActors.blocking(system);
     try {

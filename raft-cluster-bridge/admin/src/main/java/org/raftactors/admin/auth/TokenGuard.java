@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.RefusalReason;
-import org.raftactors.security.Security;
 import org.raftactors.security.TextFile;
 
 /**
@@ -52,7 +52,7 @@ public final class TokenGuard {
   /** With such a segment, a path leads elsewhere than its beginning says. */
   private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|#|$)");
 
-  private final Security security;
+  private final NodeSecurity security;
   private final Supplier<Tokens> tokens;
   private final Rule rule;
   private final String remedy;
@@ -88,7 +88,7 @@ public final class TokenGuard {
   private TokenGuard(ActorSystem<?> system, Rule rule, String ownLine, String ownRemedy) {
     boolean hasFile = !system.settings().config().getString(SETTING).isEmpty();
     Tokens own = new Tokens(new TextFile(SETTING, "", ownLine));
-    this.security = Security.get(system);
+    this.security = NodeSecurity.get(system);
     this.tokens =
         hasFile ? security.watch(List.of(SETTING), files -> new Tokens(files.get(0))) : () -> own;
     this.rule = rule;

@@ -31,7 +31,7 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +81,7 @@ final class AdminServer implements OperatorServer {
     Route guarded = Withholding.guard(new TokenGuard(system, Access::ofAdminRoutes, local), routes);
     Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
     if (https.isEmpty()) {
-      Security.get(system).checkPlainText("the server for operators", host);
+      NodeSecurity.get(system).checkPlainText("the server for operators", host);
     }
     PortCheck.require(SECTION + ".port", host, port);
     AdminPort server = new AdminPort(system, settings(config), https, guarded);
@@ -120,15 +120,16 @@ final class AdminServer implements OperatorServer {
   }
 
   private static Route ofNode(ActorSystem<?> system) {
-    return concat(UnguardedRoutes.of(system), AdminRoutes.page(), UnguardedRoutes.metrics(system));
+    return concat(
+        UnguardedRoutes.of(system), UnguardedRoutes.page(), UnguardedRoutes.metrics(system));
   }
 
   private static Route ofClient(ActorSystem<?> system, RaftRemote client) {
     CompletableFuture<String> replaced = client.whenReplaced().toCompletableFuture();
     return concat(
-        AdminRoutes.health(any -> CompletableFuture.completedStage(health(client, replaced))),
+        BasicRoutes.health(any -> CompletableFuture.completedStage(health(client, replaced))),
         UnguardedRoutes.metrics(system),
-        complete(AdminRoutes.error(StatusCodes.NOT_FOUND, "no-node", NO_NODE)));
+        complete(BasicRoutes.error(StatusCodes.NOT_FOUND, "no-node", NO_NODE)));
   }
 
   private static NodeHealth health(RaftRemote client, CompletableFuture<String> replaced) {

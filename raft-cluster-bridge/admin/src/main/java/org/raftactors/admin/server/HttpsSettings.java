@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /** Reads a section with the settings {@code enabled}, {@code certificate} and {@code key}. */
 public final class HttpsSettings {
@@ -37,7 +37,7 @@ public final class HttpsSettings {
     if (!isAuto && !config.getBoolean(enabled)) {
       return Optional.empty();
     }
-    Security security = Security.get(system);
+    NodeSecurity security = NodeSecurity.get(system);
     Optional<Supplier<SSLEngine>> engines =
         config.getString(certificate).isEmpty() && config.getString(key).isEmpty()
             ? security.httpsEngines()

@@ -38,7 +38,7 @@ import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.cluster.fixtures.Via;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.slf4j.LoggerFactory;
 
 /** What a process without replicas is told when it cannot use its cluster. */
@@ -187,7 +187,7 @@ class RemoteMistakesTest {
       ActorSystem<Void> system =
           cluster.remote(QUICK, "raft-actors.remote.nodes = [\"" + wrong + "\"]");
       RaftRemote remote = RaftRemote.get(system);
-      await().atMost(LONG).until(() -> !Security.get(system).status().refusals().isEmpty());
+      await().atMost(LONG).until(() -> !NodeSecurity.get(system).status().refusals().isEmpty());
       assertThat(remote.clusterId()).isEmpty();
     }
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.SecurityStatus;
 import org.raftactors.security.TestCa;
 
@@ -68,7 +68,7 @@ class SharedCertificateTest {
   }
 
   private SecurityStatus status(String id) {
-    return Security.get(cluster.get(id).system()).status();
+    return NodeSecurity.get(cluster.get(id).system()).status();
   }
 
   @Test

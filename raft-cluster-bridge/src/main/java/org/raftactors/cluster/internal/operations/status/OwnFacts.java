@@ -64,7 +64,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.SecurityStatus;
 
 /** Collects the facts of this node, without I/O and without its actor. For any thread. */
@@ -335,7 +335,7 @@ record OwnFacts(
   }
 
   private NodeFacts.Tls tls() {
-    SecurityStatus status = Security.get(system).status();
+    SecurityStatus status = NodeSecurity.get(system).status();
     Instant now = ProcessEnvironment.of(system).now();
     return new NodeFacts.Tls(
         status.certificateExpiry().map(expiry -> Duration.between(now, expiry).toMillis()),

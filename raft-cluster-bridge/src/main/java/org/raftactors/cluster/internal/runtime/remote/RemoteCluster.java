@@ -35,7 +35,7 @@ import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.security.Security;
+import org.raftactors.security.NodeSecurity;
 
 /** A cluster as a process without replicas sees it, with that process's clients. Thread-safe. */
 public final class RemoteCluster {
@@ -78,7 +78,7 @@ public final class RemoteCluster {
     this.ownEngine = newEngine(routes);
     this.gate = new RemoteGate(false, routes::map, process::nanoTime, this::askForLevel);
     this.gateForOwners = new RemoteGate(true, routes::map, process::nanoTime, this::askForLevel);
-    Security.get(system).tls().ifPresent(tls -> tls.expect(routes));
+    NodeSecurity.get(system).tls().ifPresent(tls -> tls.expect(routes));
     this.prober =
         system.systemActorOf(
             Prober.create(settings, routes, new Findings()), "raft-remote", OwnActors.PROPS);

@@ -16,8 +16,8 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.security.NodeDirectory;
+import org.raftactors.security.NodeSecurity;
 import org.raftactors.security.NodeTls;
-import org.raftactors.security.Security;
 
 /**
  * Tells TLS which node belongs at an address and to a replica, by the map. For any thread.
@@ -51,7 +51,7 @@ public final class CertifiedNodes implements NodeDirectory {
 
   /** Makes TLS, if there is any, go by the map of a node. */
   public static void install(ActorSystem<?> system, Addresses addresses, NodeState state) {
-    Optional<NodeTls> tls = Security.get(system).tls();
+    Optional<NodeTls> tls = NodeSecurity.get(system).tls();
     if (tls.isPresent()) {
       CertifiedNodes nodes = new CertifiedNodes(addresses, state);
       var unused = state.started().thenAccept(id -> nodes.clusterId = id);

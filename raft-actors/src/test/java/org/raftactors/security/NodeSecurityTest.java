@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-class SecurityTest {
+class NodeSecurityTest {
 
   private static final String EVERYWHERE = "0.0.0.0";
 
@@ -43,7 +43,8 @@ class SecurityTest {
   /** Only asks the guard, and opens no socket. */
   @Test
   void plainText_isRefusedBeyondLoopback_byDefault() {
-    Security security = new Security(ConfigFactory.defaultReference(), InstantSource.system());
+    NodeSecurity security =
+        new NodeSecurity(ConfigFactory.defaultReference(), InstantSource.system());
     security.checkPlainText("HTTP", "127.0.0.1");
     assertThatThrownBy(() -> security.checkPlainText("HTTP", EVERYWHERE))
         .hasMessageContainingAll("HTTP at 0.0.0.0", "security.tls", "plain-text = allowed");
@@ -64,7 +65,7 @@ class SecurityTest {
         ConfigFactory.parseMap(Map.of("transport", transport, "bind.hostname", bind))
             .atPath("pekko.remote.artery")
             .withFallback(ConfigFactory.defaultReference());
-    Security security = new Security(config, InstantSource.system());
+    NodeSecurity security = new NodeSecurity(config, InstantSource.system());
     security.checkRemoting(new Address("pekko", "local"));
 
     Throwable refusal =
@@ -79,7 +80,7 @@ class SecurityTest {
     Config config =
         ConfigFactory.parseMap(Map.of("raft-actors.security." + key, "secret"))
             .withFallback(plainText(""));
-    assertThatThrownBy(() -> Security.checkFiles(config))
+    assertThatThrownBy(() -> NodeSecurity.checkFiles(config))
         .hasMessageStartingWith("raft-actors.security." + key + " is no setting")
         .hasMessageNotContaining("secret");
   }
@@ -105,7 +106,7 @@ class SecurityTest {
     Config config =
         ConfigFactory.parseString("raft-actors.security.tokens { hunter2 = admin }")
             .withFallback(plainText("refused"));
-    assertThatThrownBy(() -> Security.checkFiles(config))
+    assertThatThrownBy(() -> NodeSecurity.checkFiles(config))
         .hasMessageStartingWith("raft-actors.security.tokens must be one text")
         .hasMessageNotContaining("hunter2");
   }
@@ -121,7 +122,7 @@ class SecurityTest {
 
   @Test
   void refusals_fillNeitherLogNorMemory() {
-    Logger logger = (Logger) LoggerFactory.getLogger(Security.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(NodeSecurity.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
