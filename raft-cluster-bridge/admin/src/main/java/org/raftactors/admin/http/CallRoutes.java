@@ -82,7 +82,7 @@ record CallRoutes(CallControl calls) {
                 given.text("kind"), Duration.ofMillis(given.number(AGE)), page(given), silently))
         .thenApply(
             done ->
-                AdminRoutes.json(
+                BasicRoutes.json(
                     StatusCodes.OK,
                     Reports.object()
                         .put("cancelled", done.cancelled())

@@ -38,14 +38,14 @@ record ExplainRoutes(OperatedNode node) {
     return id.matches("p?[0-9]{1,18}")
         ? explain(Optional.of(new PartitionId(Long.parseLong(id.replace("p", "")))))
         : complete(
-            AdminRoutes.error(
+            BasicRoutes.error(
                 StatusCodes.BAD_REQUEST,
                 "bad-request",
                 "the partition is '" + id + "', but must be a number"));
   }
 
   private Route explain(Optional<PartitionId> partition) {
-    return AdminRoutes.withoutServerTimeout(
+    return BasicRoutes.withoutServerTimeout(
         () ->
             compressed(
                 () ->
@@ -53,7 +53,7 @@ record ExplainRoutes(OperatedNode node) {
                         node.explain(partition)
                             .thenApply(
                                 overview ->
-                                    AdminRoutes.json(
+                                    BasicRoutes.json(
                                         StatusCodes.OK,
                                         OverviewJson.of(overview, partition.isPresent(), node)))
                             .exceptionally(ExplainRoutes::failed))));
@@ -88,9 +88,9 @@ record ExplainRoutes(OperatedNode node) {
 
   private static HttpResponse failed(Throwable failure) {
     return failure.getCause() instanceof IllegalArgumentException unknown
-        ? AdminRoutes.error(
+        ? BasicRoutes.error(
             StatusCodes.NOT_FOUND, "no-partition", String.valueOf(unknown.getMessage()))
-        : AdminRoutes.error(
+        : BasicRoutes.error(
             StatusCodes.SERVICE_UNAVAILABLE, "rejected", String.valueOf(failure.getCause()));
   }
 }

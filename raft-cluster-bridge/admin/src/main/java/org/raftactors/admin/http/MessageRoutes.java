@@ -65,12 +65,12 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   static CompletionStage<HttpResponse> show(CompletionStage<ObjectNode> page) {
-    return page.thenApply(json -> AdminRoutes.json(StatusCodes.OK, json))
+    return page.thenApply(json -> BasicRoutes.json(StatusCodes.OK, json))
         .exceptionally(
             e ->
                 Stages.cause(e) instanceof IllegalArgumentException
-                    ? AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(e))
-                    : AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(e)));
+                    ? BasicRoutes.error(StatusCodes.CONFLICT, "refused", text(e))
+                    : BasicRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(e)));
   }
 
   private CompletionStage<HttpResponse> list(Parameters given) {
@@ -84,10 +84,10 @@ record MessageRoutes(RaftCluster cluster) {
         .thenCombine(
             cluster.cyclingPairs(), (report, busy) -> add(report, "cycling", busy, "cycle"))
         .thenCombine(cluster.latePairs(), (report, late) -> add(report, "late", late, "late"))
-        .thenApply(report -> AdminRoutes.json(StatusCodes.OK, report))
+        .thenApply(report -> BasicRoutes.json(StatusCodes.OK, report))
         .exceptionally(
             failure ->
-                AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(failure)));
+                BasicRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(failure)));
   }
 
   private static ObjectNode reportOf(StalledPairPage page) {
@@ -171,15 +171,15 @@ record MessageRoutes(RaftCluster cluster) {
             return failedChange(failure);
           }
           return done
-              ? AdminRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
-              : AdminRoutes.error(StatusCodes.CONFLICT, "refused", refusal);
+              ? BasicRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
+              : BasicRoutes.error(StatusCodes.CONFLICT, "refused", refusal);
         });
   }
 
   static HttpResponse failedChange(Throwable failure) {
     return Stages.cause(failure) instanceof IllegalArgumentException wrong
-        ? AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(wrong))
-        : AdminRoutes.error(
+        ? BasicRoutes.error(StatusCodes.CONFLICT, "refused", text(wrong))
+        : BasicRoutes.error(
             StatusCodes.GATEWAY_TIMEOUT,
             "unknown",
             "the change may have been made, and a retry finishes it (" + text(failure) + ")");

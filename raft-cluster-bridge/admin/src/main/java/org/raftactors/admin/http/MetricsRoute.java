@@ -74,6 +74,6 @@ final class MetricsRoute {
             ? "one version, 1.14 or later, of micrometer-core and micrometer-registry-prometheus"
             : "the artifact raft-cluster-metrics";
     String message = "metrics need %s on the class path (%s)".formatted(need, cause);
-    return AdminRoutes.error(StatusCodes.NOT_FOUND, "no-metrics", message);
+    return BasicRoutes.error(StatusCodes.NOT_FOUND, "no-metrics", message);
   }
 }

@@ -84,8 +84,8 @@ final class NodeRoutes {
             .handle(
                 (all, failure) ->
                     failure == null
-                        ? AdminRoutes.json(StatusCodes.OK, report(all))
-                        : AdminRoutes.error(
+                        ? BasicRoutes.json(StatusCodes.OK, report(all))
+                        : BasicRoutes.error(
                             StatusCodes.SERVICE_UNAVAILABLE,
                             "not-started",
                             String.valueOf(failure.getMessage()))));
@@ -136,20 +136,20 @@ final class NodeRoutes {
   }
 
   private static Route bad(String message) {
-    return complete(AdminRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", message));
+    return complete(BasicRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", message));
   }
 
   /** A decision may take longer than the server waits, whose own answer would deny it. */
   private static Route decided(
       ObjectNode subject, Supplier<CompletionStage<ClusterChange>> change) {
-    return AdminRoutes.withoutServerTimeout(
+    return BasicRoutes.withoutServerTimeout(
         () -> completeWithFuture(change.get().thenApply(outcome -> answer(subject, outcome))));
   }
 
   /** A refusal is the cluster's, with 409, or only that of the node that was asked. */
   static HttpResponse answer(ObjectNode subject, ClusterChange change) {
     if (change instanceof ClusterChange.Refused refused) {
-      return AdminRoutes.json(
+      return BasicRoutes.json(
           refused.reason() == ClusterChange.Reason.OTHER
               ? StatusCodes.SERVICE_UNAVAILABLE
               : StatusCodes.CONFLICT,
@@ -158,8 +158,8 @@ final class NodeRoutes {
               .put("reason", Reports.word(refused.reason()))
               .put("message", refused.text()));
     } else if (change instanceof ClusterChange.Unknown unknown) {
-      return AdminRoutes.error(StatusCodes.GATEWAY_TIMEOUT, "unknown", unknown.text());
+      return BasicRoutes.error(StatusCodes.GATEWAY_TIMEOUT, "unknown", unknown.text());
     }
-    return AdminRoutes.json(StatusCodes.OK, subject.put("accepted", true));
+    return BasicRoutes.json(StatusCodes.OK, subject.put("accepted", true));
   }
 }

@@ -41,7 +41,7 @@ final class Parameters {
   /** Answers a request by its parameters, however long that takes, or with 400. */
   static Route answer(
       List<String> allowed, Function<Parameters, CompletionStage<HttpResponse>> inner) {
-    return AdminRoutes.withoutServerTimeout(
+    return BasicRoutes.withoutServerTimeout(
         () ->
             Directives.parameterMultiMap(
                 given -> {
@@ -50,7 +50,7 @@ final class Parameters {
                         inner.apply(new Parameters(given, allowed)));
                   } catch (BadException e) {
                     return Directives.complete(
-                        AdminRoutes.error(
+                        BasicRoutes.error(
                             StatusCodes.BAD_REQUEST,
                             "bad-request",
                             String.valueOf(e.getMessage())));

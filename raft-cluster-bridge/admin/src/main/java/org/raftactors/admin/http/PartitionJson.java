@@ -118,11 +118,11 @@ final class PartitionJson {
   /** A refusal is the cluster's, with 409, or only that of the node that was asked, with 503. */
   static HttpResponse answer(PartitionChange change) {
     if (change instanceof PartitionChange.Begun begun) {
-      return AdminRoutes.json(
+      return BasicRoutes.json(
           StatusCodes.ACCEPTED,
           Reports.object().put("outcome", "begun").set("plan", plan(begun.plan())));
     } else if (change instanceof PartitionChange.Done done) {
-      return AdminRoutes.json(
+      return BasicRoutes.json(
           StatusCodes.OK,
           Reports.object().put("outcome", "done").put("partition", done.partition().value()));
     } else if (change instanceof PartitionChange.Refused refused) {
@@ -130,8 +130,8 @@ final class PartitionJson {
           refused.reason(), refused.reason() == PartitionChange.Reason.UNAVAILABLE, refused.text());
     }
     return change instanceof PartitionChange.GivenUp givenUp
-        ? AdminRoutes.error(StatusCodes.CONFLICT, "given-up", givenUp.text())
-        : AdminRoutes.error(
+        ? BasicRoutes.error(StatusCodes.CONFLICT, "given-up", givenUp.text())
+        : BasicRoutes.error(
             StatusCodes.GATEWAY_TIMEOUT, "unknown", ((PartitionChange.Unknown) change).text());
   }
 
@@ -139,14 +139,14 @@ final class PartitionJson {
     if (transfer instanceof LeaderTransfer.Done done) {
       ObjectNode json = leadership("done", done.leader(), to);
       done.heldFor().ifPresent(time -> json.put("heldMillis", time.toMillis()));
-      return AdminRoutes.json(StatusCodes.OK, json);
+      return BasicRoutes.json(StatusCodes.OK, json);
     } else if (transfer instanceof LeaderTransfer.AlreadyLeader already) {
-      return AdminRoutes.json(StatusCodes.OK, leadership("already-leader", already.leader(), to));
+      return BasicRoutes.json(StatusCodes.OK, leadership("already-leader", already.leader(), to));
     } else if (transfer instanceof LeaderTransfer.Refused refused) {
       return refusal(
           refused.reason(), refused.reason() == LeaderTransfer.Reason.UNAVAILABLE, refused.text());
     }
-    return AdminRoutes.error(
+    return BasicRoutes.error(
         StatusCodes.GATEWAY_TIMEOUT, "unknown", ((LeaderTransfer.Unknown) transfer).text());
   }
 
@@ -159,7 +159,7 @@ final class PartitionJson {
   }
 
   private static HttpResponse refusal(Enum<?> reason, boolean onlyOfThisNode, String text) {
-    return AdminRoutes.json(
+    return BasicRoutes.json(
         onlyOfThisNode ? StatusCodes.SERVICE_UNAVAILABLE : StatusCodes.CONFLICT,
         Reports.object()
             .put("error", "refused")

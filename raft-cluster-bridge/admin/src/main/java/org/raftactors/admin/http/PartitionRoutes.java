@@ -205,7 +205,7 @@ final class PartitionRoutes {
           .ifPresent(rate -> one.put("requestsPerSecond", rate));
       all.add(one);
     }
-    return AdminRoutes.json(StatusCodes.OK, report);
+    return BasicRoutes.json(StatusCodes.OK, report);
   }
 
   private CompletionStage<HttpResponse> progress(long plan) {
@@ -217,7 +217,7 @@ final class PartitionRoutes {
                     .map(PartitionJson::answer)
                     .orElseGet(
                         () ->
-                            AdminRoutes.error(
+                            BasicRoutes.error(
                                 StatusCodes.NOT_FOUND,
                                 "no-plan",
                                 "node %s has not heard of plan %s".formatted(node.id(), plan))));
@@ -226,10 +226,10 @@ final class PartitionRoutes {
   private CompletionStage<HttpResponse> placement() {
     return partitions
         .placement()
-        .thenApply(found -> AdminRoutes.json(StatusCodes.OK, PartitionJson.placement(found)))
+        .thenApply(found -> BasicRoutes.json(StatusCodes.OK, PartitionJson.placement(found)))
         .exceptionally(
             failure ->
-                AdminRoutes.error(
+                BasicRoutes.error(
                     StatusCodes.SERVICE_UNAVAILABLE,
                     "rejected",
                     String.valueOf(

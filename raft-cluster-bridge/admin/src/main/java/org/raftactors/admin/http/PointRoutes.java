@@ -38,7 +38,7 @@ record PointRoutes(ActorSystem<?> system) {
             .map(request -> stream(request, seconds))
             .orElseGet(
                 () ->
-                    AdminRoutes.error(
+                    BasicRoutes.error(
                         StatusCodes.SERVICE_UNAVAILABLE,
                         "rejected",
                         "this node does not run, its cluster is held until `resume`, or"

@@ -69,7 +69,7 @@ record PurgeRoutes(RaftNode node) {
 
   private static CompletionStage<HttpResponse> unavailable(IllegalStateException e) {
     return CompletableFuture.completedStage(
-        AdminRoutes.error(
+        BasicRoutes.error(
             StatusCodes.SERVICE_UNAVAILABLE, "rejected", String.valueOf(e.getMessage())));
   }
 }

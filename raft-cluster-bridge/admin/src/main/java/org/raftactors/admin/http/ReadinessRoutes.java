@@ -60,7 +60,7 @@ final class ReadinessRoutes {
             () ->
                 get(
                     () ->
-                        AdminRoutes.ofPartition(node.cluster().partitions().ids(), this::leader))));
+                        BasicRoutes.ofPartition(node.cluster().partitions().ids(), this::leader))));
   }
 
   /** Refuses unknown parameters: a misspelt one would allow a stop that is not safe. */
@@ -77,7 +77,7 @@ final class ReadinessRoutes {
     } catch (IllegalArgumentException e) {
       return complete(bad("parameter without: " + e.getMessage()));
     }
-    return AdminRoutes.withoutServerTimeout(
+    return BasicRoutes.withoutServerTimeout(
         () -> completeWithFuture(survey(without).exceptionally(ReadinessRoutes::refusal)));
   }
 
@@ -107,7 +107,7 @@ final class ReadinessRoutes {
     String message = String.valueOf(failure.getMessage());
     return failure instanceof IllegalArgumentException
         ? bad(message)
-        : AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "not-started", message);
+        : BasicRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "not-started", message);
   }
 
   private Route leader(PartitionId partition) {
@@ -138,10 +138,10 @@ final class ReadinessRoutes {
   }
 
   private static HttpResponse answer(boolean good, ObjectNode report) {
-    return AdminRoutes.json(good ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, report);
+    return BasicRoutes.json(good ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, report);
   }
 
   private static HttpResponse bad(String message) {
-    return AdminRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", message);
+    return BasicRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", message);
   }
 }

@@ -17,7 +17,7 @@ public final class UnguardedRoutes {
   /** {@return the routes of {@link AdminRoutes#of}} */
   public static Route of(ActorSystem<?> system) {
     return concat(
-        AdminRoutes.of(new RunningNode(system)),
+        BasicRoutes.of(new RunningNode(system)),
         new ReadinessRoutes(system).create(),
         new MessageRoutes(RaftNode.get(system).cluster()).create(),
         new CallRoutes(RaftNode.get(system).cluster().calls()).create(),
@@ -29,6 +29,11 @@ public final class UnguardedRoutes {
   /** {@return routes behind a guard, whose answers have only what the caller's role may see} */
   public static Route behind(TokenGuard guard, Route routes) {
     return Withholding.guard(guard, routes);
+  }
+
+  /** {@return the route of {@link AdminRoutes#page}} */
+  public static Route page() {
+    return PageRoutes.create();
   }
 
   /** {@return the route of {@link AdminRoutes#metrics}} */

@@ -131,7 +131,7 @@ class AdminRoutesTest {
     var request =
         org.apache.pekko.http.javadsl.model.HttpRequest.GET("/cluster/explain")
             .addHeader(RawHeader.create("Accept-Encoding", accepted));
-    var response = AdminRoutes.of(node).handler(system).apply(request).toCompletableFuture().get();
+    var response = BasicRoutes.of(node).handler(system).apply(request).toCompletableFuture().get();
     assertThat(response.getHeader("Content-Encoding").isPresent()).isEqualTo(compressed);
   }
 

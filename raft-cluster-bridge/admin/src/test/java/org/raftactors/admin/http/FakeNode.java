@@ -137,12 +137,12 @@ public final class FakeNode implements OperatedNode {
    * @return its address
    */
   public String serve(ActorSystem<?> system) throws Exception {
-    return serve(system, AdminRoutes.of(this));
+    return serve(system, BasicRoutes.of(this));
   }
 
   /** Serves the routes below a path, and returns the address without that path. */
   public String serveBelow(ActorSystem<?> system, String path) throws Exception {
-    return serve(system, Directives.pathPrefix(path, () -> AdminRoutes.of(this)));
+    return serve(system, Directives.pathPrefix(path, () -> BasicRoutes.of(this)));
   }
 
   private static String serve(ActorSystem<?> system, Route routes) throws Exception {

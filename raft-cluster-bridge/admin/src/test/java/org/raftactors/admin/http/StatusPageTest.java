@@ -86,7 +86,7 @@ class StatusPageTest {
   void start() {
     browser = Browser.start();
     closers.add(browser::quit);
-    Route data = AdminRoutes.of(node);
+    Route data = BasicRoutes.of(node);
     Route page = AdminRoutes.page();
     Route locked =
         optionalHeaderValueByName(
@@ -128,7 +128,7 @@ class StatusPageTest {
             new Letter("row", key, 0, 0, value.length, 0, value),
             Letter.none("next", page.isEmpty() ? "second" : ""));
     var answer = new ReadResult.Answered<>(items, new Token(new PartitionId(3), 1, 1, 1));
-    return complete(AdminRoutes.json(StatusCodes.OK, RowsJson.of(answer)));
+    return complete(BasicRoutes.json(StatusCodes.OK, RowsJson.of(answer)));
   }
 
   /** Gives each key a failed message from itself, and on each page a request that has called. */
@@ -163,7 +163,7 @@ class StatusPageTest {
     End end = "".equals(asked.get("page")) ? End.PAGE : End.SPLIT;
     var page = new HistoryPage("", events, NOW - 60_000, NOW, end == End.SPLIT, 0, end, 7, 2);
     var history = new KeyHistory(new PartitionId(3), new NodeId("n1"), "", page);
-    return complete(AdminRoutes.json(StatusCodes.OK, HistoryJson.of(history)));
+    return complete(BasicRoutes.json(StatusCodes.OK, HistoryJson.of(history)));
   }
 
   @Test

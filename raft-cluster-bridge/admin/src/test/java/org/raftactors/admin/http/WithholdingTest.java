@@ -60,7 +60,7 @@ class WithholdingTest {
   void explanation_quotesTheApplicationForAdminAlone() throws Exception {
     FakeNode node = new FakeNode();
     node.explanations = Explanations.troubled(2, "alice has no money");
-    Route routes = AdminRoutes.of(node);
+    Route routes = BasicRoutes.of(node);
 
     assertThat(ask(routes, "admin", "/cluster/explain", "identity")).contains("alice");
     for (String role : new String[] {"monitor", "write"}) {
@@ -80,7 +80,7 @@ class WithholdingTest {
         .addObject()
         .put("code", "node-unreachable")
         .put("text", "n3 is off");
-    Route routes = complete(AdminRoutes.json(StatusCodes.OK, report));
+    Route routes = complete(BasicRoutes.json(StatusCodes.OK, report));
 
     assertThat(ask(routes, "monitor", "/raft/storage", "identity"))
         .contains("\"term\":7", "p1 fails", "n3 is off")
