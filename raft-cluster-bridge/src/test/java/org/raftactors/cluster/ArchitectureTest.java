@@ -24,6 +24,7 @@ import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
 
 @ArchTag("long")
@@ -69,6 +70,7 @@ class ArchitectureTest {
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
                               OwnFiles.class,
+                              FileProblem.class,
                               Timeless.class,
                               KeyedCodec.class,
                               ValueCheck.class,

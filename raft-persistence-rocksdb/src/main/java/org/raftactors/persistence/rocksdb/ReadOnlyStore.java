@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.internal.ReadOnlyEngine;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 
 /**
  * The store of a process that has ended, opened without changing a byte of its directory. It shows
@@ -27,16 +29,6 @@ public interface ReadOnlyStore extends AutoCloseable {
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared; a defensive copy would cost.
   record Serialized(long sequenceNr, int serializerId, String manifest, byte[] bytes) {}
-
-  /**
-   * Something that is wrong with a file of the store.
-   *
-   * @param file the file, or the directory if no single file is known
-   * @param damage true if acknowledged writes are lost or unreadable; false if a start copes with
-   *     it
-   * @param detail description for people
-   */
-  record Problem(Path file, boolean damage, String detail) {}
 
   /**
    * Opens a store. One that a start would refuse opens as far as it can be read, with {@link
@@ -64,14 +56,16 @@ public interface ReadOnlyStore extends AutoCloseable {
   /**
    * {@return the problems of the logs, the segments and the high-water mark, found at the opening}
    */
-  List<Problem> problems();
+  @InternalApi
+  List<FileProblem> problems();
 
   /**
    * Checks every block of the data files and the segments.
    *
    * @return a problem for each damaged file
    */
-  List<Problem> verifyFiles();
+  @InternalApi
+  List<FileProblem> verifyFiles();
 
   /** {@return all persistence ids with events or snapshots, in order} */
   List<String> persistenceIds();

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.internal.database.DataFiles;
@@ -31,6 +30,7 @@ import org.raftactors.persistence.rocksdb.internal.database.RecycledFragments;
 import org.raftactors.persistence.rocksdb.internal.database.SnapshotCheck;
 import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 import org.raftactors.persistence.rocksdb.internal.files.Directories;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
@@ -150,12 +150,12 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
   }
 
   @Override
-  public List<Problem> problems() {
+  public List<FileProblem> problems() {
     return checks.problems();
   }
 
   @Override
-  public List<Problem> verifyFiles() {
+  public List<FileProblem> verifyFiles() {
     return database.read(
         "its data files",
         db ->

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.persistence.rocksdb.OldForm;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.database.DirectoryCheck;
 import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.LogScan;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 
@@ -92,8 +92,8 @@ class ReadOnlyStoreTest {
     return found;
   }
 
-  private static Stream<Path> damaged(List<Problem> problems) {
-    return problems.stream().filter(Problem::damage).map(Problem::file);
+  private static Stream<Path> damaged(List<FileProblem> problems) {
+    return problems.stream().filter(FileProblem::damage).map(FileProblem::file);
   }
 
   @ParameterizedTest
@@ -122,7 +122,7 @@ class ReadOnlyStoreTest {
     read(
         store -> {
           assertThat(events(store)).hasSize(EVENTS - 1);
-          assertThat(store.problems()).extracting(Problem::damage).containsExactly(false);
+          assertThat(store.problems()).extracting(FileProblem::damage).containsExactly(false);
           assertThat(store.mayLackItsEnd()).isEqualTo(unreadable);
         });
   }
@@ -220,7 +220,7 @@ class ReadOnlyStoreTest {
     read(
         store -> {
           assertThat(events(store)).hasSize(EVENTS);
-          assertThat(store.problems()).extracting(Problem::damage).containsExactly(false);
+          assertThat(store.problems()).extracting(FileProblem::damage).containsExactly(false);
         });
   }
 

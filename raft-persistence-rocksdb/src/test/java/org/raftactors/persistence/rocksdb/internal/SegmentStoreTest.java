@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.format.Change;
 import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
@@ -148,7 +148,7 @@ class SegmentStoreTest {
     TestStore.flipBitBehind(file, "event-7:");
 
     try (ReadOnlyStore read = ReadOnlyStore.open(directory(), directory())) {
-      assertThat(read.verifyFiles()).extracting(Problem::file).containsExactly(file);
+      assertThat(read.verifyFiles()).extracting(FileProblem::file).containsExactly(file);
       assertThat(read.verify("p").orElseThrow().sequenceNr()).isEqualTo(7);
       assertThat(read.fileOf("p", 7)).isEqualTo(file);
     }

@@ -23,6 +23,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.database.LogCheck;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 import org.rocksdb.FlushOptions;
 
@@ -150,7 +151,7 @@ class SeveralLogsTest {
     assertRefusesToOpen();
 
     try (ReadOnlyStore files = ReadOnlyStore.open(unmarked, unmarked)) {
-      assertThat(files.problems()).noneMatch(ReadOnlyStore.Problem::damage);
+      assertThat(files.problems()).noneMatch(FileProblem::damage);
       assertThat(files.mayLackItsEnd()).isTrue();
     }
     try (TestStore store = new TestStore(unmarked)) {

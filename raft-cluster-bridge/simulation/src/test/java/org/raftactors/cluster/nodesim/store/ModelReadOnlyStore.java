@@ -13,6 +13,7 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 
 /** The modelled store of a stopped node, opened without changing its directory. */
 final class ModelReadOnlyStore implements ReadOnlyStore {
@@ -20,7 +21,7 @@ final class ModelReadOnlyStore implements ReadOnlyStore {
   private final Path directory;
   private final Batch last;
   private final boolean lacksEnd;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<FileProblem> problems = new ArrayList<>();
   private final Runnable unlock;
   private boolean closed;
 
@@ -31,16 +32,18 @@ final class ModelReadOnlyStore implements ReadOnlyStore {
     this.unlock = unlock;
     this.lacksEnd = Files.exists(files.unreadableEnd());
     if (Files.exists(files.damagedLog())) {
-      problems.add(new Problem(files.damagedLog(), true, "more than its last batch is unreadable"));
+      problems.add(
+          new FileProblem(files.damagedLog(), true, "more than its last batch is unreadable"));
     }
     if (lacksEnd) {
       String detail = "the last write is unreadable, and may have been acknowledged";
-      problems.add(new Problem(files.unreadableEnd(), false, detail));
+      problems.add(new FileProblem(files.unreadableEnd(), false, detail));
     }
     StoreVerdict verdict = last.verdict(files.mark());
     if (verdict.damaged()) {
       problems.add(
-          new Problem(files.markFile(), true, "the store cannot be trusted: " + verdict.detail()));
+          new FileProblem(
+              files.markFile(), true, "the store cannot be trusted: " + verdict.detail()));
     }
   }
 
@@ -83,12 +86,12 @@ final class ModelReadOnlyStore implements ReadOnlyStore {
   }
 
   @Override
-  public List<Problem> problems() {
+  public List<FileProblem> problems() {
     return List.copyOf(problems);
   }
 
   @Override
-  public List<Problem> verifyFiles() {
+  public List<FileProblem> verifyFiles() {
     return List.of();
   }
 

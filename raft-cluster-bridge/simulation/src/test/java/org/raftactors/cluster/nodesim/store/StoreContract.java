@@ -30,6 +30,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 
 /**
  * What a node relies on in its store. The same cases run against RocksDB and against the model. A
@@ -187,7 +188,7 @@ abstract class StoreContract {
     try (ReadOnlyStore read = kind.readOnly(torn)) {
       assertThat(read.batch()).isEqualTo(1);
       assertThat(read.mayLackItsEnd()).isTrue();
-      assertThat(read.problems()).map(ReadOnlyStore.Problem::damage).containsExactly(false);
+      assertThat(read.problems()).map(FileProblem::damage).containsExactly(false);
     }
     try (StoreUser user = kind.user(torn)) {
       assertThat(user.open().mayLackItsEnd()).isTrue();
@@ -267,7 +268,7 @@ abstract class StoreContract {
 
     for (Path each : List.of(twoBatches, noMark)) {
       try (ReadOnlyStore read = kind.readOnly(each)) {
-        assertThat(read.problems()).anyMatch(ReadOnlyStore.Problem::damage);
+        assertThat(read.problems()).anyMatch(FileProblem::damage);
       }
     }
     assertFails(() -> kind.readOnly(noDatabase), Reason.CORRUPTED);

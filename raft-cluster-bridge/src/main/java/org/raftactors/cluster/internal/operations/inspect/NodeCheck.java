@@ -17,8 +17,8 @@ import org.raftactors.cluster.internal.map.rollback.StoredReplica;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.UnreadableDataException;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 
 /** One check of all that a stopped node has stored. Damage ends only the step that meets it. */
 final class NodeCheck {
@@ -125,7 +125,7 @@ final class NodeCheck {
     }
   }
 
-  static Finding finding(ReadOnlyStore.Problem problem) {
+  static Finding finding(FileProblem problem) {
     return problem.damage()
         ? Finding.damage(problem.file(), problem.detail())
         : Finding.remark(problem.file(), problem.detail());

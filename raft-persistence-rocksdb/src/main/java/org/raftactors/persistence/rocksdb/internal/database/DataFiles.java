@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
 import org.rocksdb.ColumnFamilyHandle;
@@ -20,8 +20,8 @@ public final class DataFiles {
 
   private DataFiles() {}
 
-  public static List<Problem> verify(Database database) throws RocksDBException {
-    List<Problem> problems = new ArrayList<>();
+  public static List<FileProblem> verify(Database database) throws RocksDBException {
+    List<FileProblem> problems = new ArrayList<>();
     for (LiveFileMetaData file : database.rocks().getLiveFilesMetaData()) {
       try (Options options = new Options();
           SstFileReader reader = new SstFileReader(options)) {
@@ -31,7 +31,7 @@ public final class DataFiles {
         if (!StoreErrors.isCorruption(e)) {
           throw e;
         }
-        problems.add(new Problem(path(file), true, String.valueOf(e.getMessage())));
+        problems.add(new FileProblem(path(file), true, String.valueOf(e.getMessage())));
       }
     }
     return problems;

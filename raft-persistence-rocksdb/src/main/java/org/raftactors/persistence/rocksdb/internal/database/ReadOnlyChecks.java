@@ -8,11 +8,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.files.BatchEnd;
 import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.LogScan;
 import org.raftactors.persistence.rocksdb.internal.files.MarkCheck;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
@@ -26,7 +26,7 @@ public final class ReadOnlyChecks {
 
   private final Path directory;
   private final Path markFile;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<FileProblem> problems = new ArrayList<>();
   private @Nullable Path tornLog;
   private long tornAt;
   private boolean unreadableLog;
@@ -37,7 +37,7 @@ public final class ReadOnlyChecks {
     this.markFile = markDirectory.resolve(MarkFile.FILE);
   }
 
-  public List<Problem> problems() {
+  public List<FileProblem> problems() {
     return List.copyOf(problems);
   }
 
@@ -64,7 +64,7 @@ public final class ReadOnlyChecks {
       }
       if (scan.isDamaged()) {
         unreadableLog = true;
-        problems.add(new Problem(log, true, LogCheck.gap(log, scan)));
+        problems.add(new FileProblem(log, true, LogCheck.gap(log, scan)));
       }
       if (scan.hasBatches()) {
         last = log;
@@ -77,7 +77,7 @@ public final class ReadOnlyChecks {
     for (Path end : OwnFiles.UNREADABLE_ENDS.in(directory)) {
       mayLackItsEnd = true;
       problems.add(
-          new Problem(
+          new FileProblem(
               end,
               false,
               "a start has cut this unreadable end off the log; it may have been acknowledged"));
@@ -92,12 +92,12 @@ public final class ReadOnlyChecks {
     problems.add(tornEnd(log, tornAt, scan.isShort()));
   }
 
-  static Problem tornEnd(Path log, long at, boolean isShort) {
+  static FileProblem tornEnd(Path log, long at, boolean isShort) {
     String kind =
         isShort
             ? "incomplete, as a crash leaves it"
             : "unreadable, as a power cut leaves it, and may have been acknowledged";
-    return new Problem(
+    return new FileProblem(
         log,
         false,
         "the last write, from byte %d on, is %s; a start cuts it off".formatted(at, kind));
@@ -114,7 +114,7 @@ public final class ReadOnlyChecks {
         BatchEnd beyond = BatchEnd.latest(log, tornAt, log.size());
         if (beyond.provesLoss(batch, log.size())) {
           problems.add(
-              new Problem(
+              new FileProblem(
                   tornLog,
                   true,
                   "it can be read up to batch %d, but batch %d was written"
@@ -126,7 +126,8 @@ public final class ReadOnlyChecks {
     StoreVerdict verdict =
         Files.exists(markFile) ? checkMark(store, history) : MarkCheck.withoutFile(history);
     if (verdict.damaged()) {
-      problems.add(new Problem(markFile, true, "the store cannot be trusted: " + verdict.detail()));
+      problems.add(
+          new FileProblem(markFile, true, "the store cannot be trusted: " + verdict.detail()));
     }
   }
 
@@ -134,7 +135,7 @@ public final class ReadOnlyChecks {
     MarkFile.Content content = MarkFile.read(markFile);
     HighWaterMark.refuseUnknown(markFile, directory, content);
     if (content.newest() != null && content.otherDamaged()) {
-      problems.add(new Problem(markFile, false, "one of its two slots cannot be read"));
+      problems.add(new FileProblem(markFile, false, "one of its two slots cannot be read"));
     }
     return MarkCheck.withFile(store, history, content);
   }
@@ -143,7 +144,7 @@ public final class ReadOnlyChecks {
     try {
       check.run();
     } catch (RocksDbStoreException e) {
-      problems.add(new Problem(file, true, e.verdict().orElseThrow(() -> e).detail()));
+      problems.add(new FileProblem(file, true, e.verdict().orElseThrow(() -> e).detail()));
     }
   }
 }

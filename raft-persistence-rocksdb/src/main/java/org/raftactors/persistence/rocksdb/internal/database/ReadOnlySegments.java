@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.MetaRows;
@@ -31,7 +31,7 @@ public record ReadOnlySegments(
     Events events,
     List<Sealed> sealed,
     HistoryEntry end,
-    List<Problem> problems,
+    List<FileProblem> problems,
     boolean mayLackItsEnd) {
 
   /** Reads a store of either form. */
@@ -39,14 +39,14 @@ public record ReadOnlySegments(
       throws RocksDBException, DamagedRecordException {
     if (!MetaRows.hasSegments(stored) || Segments.isNew(directory, stored, hasMark)) {
       HistoryEntry end = MetaRows.history(stored);
-      List<Problem> strays = problems(SegmentScan.strays(directory, end));
+      List<FileProblem> strays = problems(SegmentScan.strays(directory, end));
       return new ReadOnlySegments(
           directory, stored, new Events(stored, null), List.of(), end, strays, false);
     }
     Rows rows = new OverlayRows(stored);
     SegmentIndex index = new SegmentIndex(rows);
     SegmentScan scan = new SegmentScan(directory, stored, index, index::apply);
-    List<Problem> problems = problems(scan.faults);
+    List<FileProblem> problems = problems(scan.faults);
     SegmentScan.Torn torn =
         scan.faults.stream().anyMatch(SegmentScan.Fault::isGap) ? null : scan.torn;
     if (torn != null) {
@@ -65,15 +65,15 @@ public record ReadOnlySegments(
         torn != null && torn.isDoubtful());
   }
 
-  private static List<Problem> problems(List<SegmentScan.Fault> faults) {
-    List<Problem> problems = new ArrayList<>();
-    faults.forEach(fault -> problems.add(new Problem(fault.file(), true, fault.detail())));
+  private static List<FileProblem> problems(List<SegmentScan.Fault> faults) {
+    List<FileProblem> problems = new ArrayList<>();
+    faults.forEach(fault -> problems.add(new FileProblem(fault.file(), true, fault.detail())));
     return problems;
   }
 
   /** Checks every block of the full segments. The opening has checked the other segments. */
-  public List<Problem> verifyFiles() {
-    List<Problem> found = new ArrayList<>();
+  public List<FileProblem> verifyFiles() {
+    List<FileProblem> found = new ArrayList<>();
     Set<Long> present = directory.generations();
     for (Sealed segment : sealed) {
       if (present.contains(segment.generation())) {
@@ -87,7 +87,8 @@ public record ReadOnlySegments(
                           + " does not match")
               .findFirst()
               .ifPresent(
-                  detail -> found.add(new Problem(directory.path(in.generation), true, detail)));
+                  detail ->
+                      found.add(new FileProblem(directory.path(in.generation), true, detail)));
         }
       }
     }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.internal.database.Headroom;
 import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
 import org.raftactors.persistence.rocksdb.internal.database.ReadOnlySegments;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.format.Batch;
 import org.raftactors.persistence.rocksdb.internal.format.Change;
@@ -161,7 +161,7 @@ final class ModelledStore {
   /** Checks what a reader without the right to write finds, and returns that view. */
   ReadOnlySegments checkReadOnly() throws RocksDBException, DamagedRecordException {
     ReadOnlySegments view = ReadOnlySegments.of(directory, rows, false);
-    if (view.problems().stream().noneMatch(Problem::damage)) {
+    if (view.problems().stream().noneMatch(FileProblem::damage)) {
       check(view.events(), view.rows(), (int) view.end().position().batch());
     }
     return view;

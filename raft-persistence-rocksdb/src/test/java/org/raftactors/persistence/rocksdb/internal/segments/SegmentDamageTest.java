@@ -13,9 +13,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings.Form;
 import org.raftactors.persistence.rocksdb.internal.format.MetaRows;
 
@@ -38,7 +38,7 @@ class SegmentDamageTest {
 
   private static void assertRefused(ModelledStore damaged, String file) throws Exception {
     List<String> names = damaged.files.names();
-    assertThat(damaged.checkReadOnly().problems()).anyMatch(Problem::damage);
+    assertThat(damaged.checkReadOnly().problems()).anyMatch(FileProblem::damage);
     assertThatThrownBy(() -> damaged.open(Form.AUTO))
         .isInstanceOfSatisfying(
             RocksDbStoreException.class,

@@ -12,8 +12,8 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.internal.database.ReadOnlySegments;
+import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings.Form;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.MetaRows;
@@ -179,7 +179,7 @@ class SegmentPowerCutTest {
     assertThat(view.end().position().batch()).isEqualTo(batch);
     if (store.sync) {
       assertThat(batch).isGreaterThanOrEqualTo(acknowledged);
-      assertThat(view.problems()).noneMatch(Problem::damage);
+      assertThat(view.problems()).noneMatch(FileProblem::damage);
     } else if (batch < acknowledged) {
       seen.add("loss");
     }
