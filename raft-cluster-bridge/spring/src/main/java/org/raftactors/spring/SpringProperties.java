@@ -38,7 +38,7 @@ final class SpringProperties {
 
   /** The names that Kubernetes derives from that of each service. */
   private static final Pattern SERVICE_LINK =
-      Pattern.compile(".*_(SERVICE_(HOST|PORT(_.*)?)|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
+      Pattern.compile("(.*)_(SERVICE_(HOST|PORT(_.*)?)|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");
 
   private SpringProperties() {}
 
@@ -55,7 +55,7 @@ final class SpringProperties {
           if (!keys.isEmpty() && !all.hasPath(setting(keys))) {
             String path = ConfigUtil.joinPath(keys);
             ConfigValue usual = known.hasPath(path) ? known.getValue(path) : null;
-            boolean isLink = isVariable && isServiceLink(name, source.getProperty(name), usual);
+            boolean isLink = isVariable && isServiceLink(source, name, usual);
             ConfigValue value = isLink ? null : value(spring, source, name, path, usual);
             found = value == null ? found : found.withValue(path, value);
           }
@@ -66,11 +66,16 @@ final class SpringProperties {
     return all;
   }
 
-  /** A service may be named like a section, so the value decides if the name is a setting's. */
+  /**
+   * A service may be named like a section, so the value decides if the name is a setting's. Each
+   * service has a variable that ends with _PORT, and without it the name is a misspelled setting.
+   */
   private static boolean isServiceLink(
-      String name, @Nullable Object value, @Nullable ConfigValue known) {
-    return (name.endsWith("_PORT") && String.valueOf(value).matches("(tcp|udp|sctp)://.*"))
-        || (known == null && SERVICE_LINK.matcher(name).matches());
+      EnumerablePropertySource<?> variables, String name, @Nullable ConfigValue known) {
+    String value = String.valueOf(variables.getProperty(name));
+    var link = SERVICE_LINK.matcher(name);
+    return (name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*"))
+        || (known == null && link.matches() && variables.containsProperty(link.group(1) + "_PORT"));
   }
 
   /** Build scripts often set PEKKO_VERSION, with which Pekko would refuse to start. */

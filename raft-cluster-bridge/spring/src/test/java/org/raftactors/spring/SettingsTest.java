@@ -118,6 +118,14 @@ class SettingsTest {
     assertThat(load(links).config()).isEqualTo(load().config());
   }
 
+  @Test
+  void misspelledVariable_isNotTakenForOneOfKubernetes() {
+    Config config = load(variables(Map.of("RAFT_ACTORS_ADMIN_SERVICE_PORT", "9000"))).config();
+
+    assertThatThrownBy(() -> SettingNames.check(config))
+        .hasMessageContaining("RAFT_ACTORS_ADMIN_SERVICE_PORT");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

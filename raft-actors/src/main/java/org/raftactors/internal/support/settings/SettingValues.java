@@ -99,6 +99,10 @@ final class SettingValues {
 
   /** Names the file and line of a value, as the end of a message. */
   static String placeOf(ConfigValue value) {
+    if (value instanceof ConfigObject section && section.size() == 1) {
+      // A section that was made for one variable or property has no place of its own.
+      return placeOf(section.values().iterator().next());
+    }
     return " (" + value.origin().description() + ")";
   }
 
