@@ -115,10 +115,7 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
       HttpServletResponse response,
       @Nullable Object handler,
       Exception failure) {
-    boolean isOfNode =
-        request.getAttribute(Requests.REQUEST) != null
-            || (handler instanceof HandlerMethod method
-                && BodyAdvice.isOfNode(method.getBeanType()));
+    boolean isOfNode = isOfNode(request, handler);
     if (failure instanceof Requests.Refusal refusal) {
       return send(response, refusal.status, refusal.getMessage());
     } else if (failure instanceof RequestIdReusedException) {
@@ -137,6 +134,11 @@ final class Replies implements AsyncHandlerMethodReturnValueHandler, HandlerExce
       response.setStatus(500); // Spring 6 would answer 200, even if another connection has broken.
     }
     return null;
+  }
+
+  static boolean isOfNode(HttpServletRequest request, @Nullable Object handler) {
+    return request.getAttribute(Requests.REQUEST) != null
+        || (handler instanceof HandlerMethod method && BodyAdvice.isOfNode(method.getBeanType()));
   }
 
   private static @Nullable ModelAndView send(

@@ -1,27 +1,22 @@
 package org.raftactors.spring;
 
 import jakarta.servlet.DispatcherType;
-import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
 import org.springframework.http.HttpEntity;
-import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.context.request.async.WebAsyncUtils;
 import org.springframework.web.servlet.AsyncHandlerInterceptor;
 import org.springframework.web.servlet.HandlerExecutionChain;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.ModelAndView;
-import org.springframework.web.util.ContentCachingResponseWrapper;
+import org.springframework.web.servlet.support.RequestContextUtils;
 
 /**
  * Keeps interceptors from refusing the answer to a write. When a route's stage completes, Spring
@@ -33,14 +28,7 @@ import org.springframework.web.util.ContentCachingResponseWrapper;
 final class SecondPass implements HandlerMapping, Ordered {
 
   private static final HandlerInterceptor NONE = new HandlerInterceptor() {};
-  private static final Set<Class<?>> WRITING = Set.of(void.class, ServletOutputStream.class);
-
-  private final Supplier<List<HandlerMapping>> others;
-
-  SecondPass(ObjectProvider<HandlerMapping> all) {
-    this.others =
-        SingletonSupplier.of(() -> all.orderedStream().filter(it -> !equals(it)).toList());
-  }
+  private static final HttpRequestHandler NO_PAGE = (request, response) -> {};
 
   /** Tells whether this dispatch only sends the result of a route that has begun a write. */
   static boolean answersWrite(HttpServletRequest request) {
@@ -58,8 +46,12 @@ final class SecondPass implements HandlerMapping, Ordered {
 
   @Override
   public @Nullable HandlerExecutionChain getHandler(HttpServletRequest request) throws Exception {
+    if (request.getAttribute(MutedResponse.MUTED) != null) {
+      // A refusal forwards to a page. That would take the result, and the route would write again.
+      return new HandlerExecutionChain(NO_PAGE);
+    }
     for (HandlerMapping mapping :
-        answersWrite(request) ? others.get() : List.<HandlerMapping>of()) {
+        answersWrite(request) ? others(request) : List.<HandlerMapping>of()) {
       HandlerExecutionChain found = mapping.getHandler(request);
       if (found != null) {
         var interceptors = found.getInterceptorList().stream().map(Admitting::new);
@@ -68,6 +60,13 @@ final class SecondPass implements HandlerMapping, Ordered {
       }
     }
     return null;
+  }
+
+  /** Each of an application's dispatcher servlets can have a context with its own mappings. */
+  private List<HandlerMapping> others(HttpServletRequest request) {
+    var context = Objects.requireNonNull(RequestContextUtils.findWebApplicationContext(request));
+    var all = context.getBeanProvider(HandlerMapping.class).orderedStream();
+    return all.filter(it -> !equals(it)).toList();
   }
 
   /** Ignores one interceptor's refusal. As in Spring, that interceptor gets no further calls. */
@@ -81,11 +80,13 @@ final class SecondPass implements HandlerMapping, Ordered {
     @Override
     public boolean preHandle(
         HttpServletRequest request, HttpServletResponse response, Object route) {
+      var muted = new MutedResponse(request, response);
       try {
-        own = own.preHandle(request, unchangeable(response), route) ? own : NONE;
+        own = own.preHandle(request, muted, route) ? own : NONE;
       } catch (Exception refusal) {
         own = NONE;
       }
+      muted.open();
       return true;
     }
 
@@ -116,16 +117,6 @@ final class SecondPass implements HandlerMapping, Ordered {
         async.afterConcurrentHandlingStarted(request, response, route);
       }
     }
-  }
-
-  /** Drops the status, the headers and the body. The first pass has already set its headers. */
-  private static HttpServletResponse unchangeable(HttpServletResponse response) {
-    InvocationHandler onlyReads =
-        (proxy, method, arguments) ->
-            WRITING.contains(method.getReturnType()) ? null : method.invoke(response, arguments);
-    Class<?>[] types = {HttpServletResponse.class};
-    Object reader = Proxy.newProxyInstance(types[0].getClassLoader(), types, onlyReads);
-    return new ContentCachingResponseWrapper((HttpServletResponse) reader);
   }
 
   /** Spring Security asks whether all mappings do so, and this one must not change the answer. */

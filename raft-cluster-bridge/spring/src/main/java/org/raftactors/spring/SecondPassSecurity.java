@@ -1,7 +1,13 @@
 package org.raftactors.spring;
 
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,18 +16,20 @@ import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.context.SecurityContextHolderStrategy;
 import org.springframework.security.web.DefaultSecurityFilterChain;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.security.web.context.RequestAttributeSecurityContextRepository;
 import org.springframework.security.web.context.SecurityContextHolderFilter;
 import org.springframework.security.web.context.SecurityContextRepository;
+import org.springframework.web.filter.CompositeFilter;
 import org.springframework.web.servlet.AsyncHandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
  * Keeps Spring Security from refusing the {@linkplain SecondPass answer to a write}. That pass gets
- * a chain which only restores the user of the first pass. Every other pass gets the application's
- * chains. These find the user again if the request has used {@link RaftHttp}, because most filters
- * for tokens run only once and store nothing.
+ * a chain which restores the user of the first pass, and ignores the refusals of the application's
+ * filters. Every other pass gets the application's chains. These find the user again if the route
+ * uses the node, because most filters for tokens run only once and store nothing.
  */
 @ConditionalOnClass({WebSecurity.class, SecurityFilterChain.class, WebMvcConfigurer.class})
 final class SecondPassSecurity
@@ -31,9 +39,14 @@ final class SecondPassSecurity
       new RequestAttributeSecurityContextRepository();
   private final SecurityContextRepository forWrites =
       new RequestAttributeSecurityContextRepository(SecondPassSecurity.class.getName());
+  private final SecurityContextRepository sessions = new HttpSessionSecurityContextRepository();
   private final ObjectProvider<SecurityContextHolderStrategy> holders;
+  private final ObjectProvider<SecurityFilterChain> chains;
 
-  SecondPassSecurity(ObjectProvider<SecurityContextHolderStrategy> holders) {
+  SecondPassSecurity(
+      ObjectProvider<SecurityContextHolderStrategy> holders,
+      ObjectProvider<SecurityFilterChain> chains) {
+    this.chains = chains;
     this.holders = holders;
   }
 
@@ -52,7 +65,41 @@ final class SecondPassSecurity
   private SecurityFilterChain chain() {
     var restoring = new SecurityContextHolderFilter(forWrites);
     restoring.setSecurityContextHolderStrategy(holder());
-    return new DefaultSecurityFilterChain(SecondPass::answersWrite, restoring);
+    return new DefaultSecurityFilterChain(SecondPass::answersWrite, restoring, this::runOwnFilters);
+  }
+
+  /** They may prepare the thread, translate the route's failure, or send a body that they hold. */
+  private void runOwnFilters(ServletRequest request, ServletResponse response, FilterChain rest)
+      throws IOException, ServletException {
+    var own = chains.orderedStream().filter(it -> it.matches((HttpServletRequest) request));
+    var filters = own.findFirst().stream().flatMap(it -> it.getFilters().stream());
+    var all = new CompositeFilter();
+    all.setFilters(filters.map(Admitting::new).toList());
+    all.doFilter(request, response, rest);
+  }
+
+  /** Passes the request on if one filter does not. */
+  private record Admitting(Filter own) implements Filter {
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain rest)
+        throws IOException, ServletException {
+      var muted = new MutedResponse(request, (HttpServletResponse) response);
+      FilterChain opening =
+          (passedRequest, passedResponse) -> {
+            muted.open();
+            rest.doFilter(passedRequest, passedResponse);
+          };
+      try {
+        own.doFilter(request, muted, opening);
+      } catch (IOException | ServletException | RuntimeException failure) {
+        if (muted.isOpen()) {
+          throw failure;
+        }
+      }
+      if (!muted.isOpen()) {
+        opening.doFilter(request, response);
+      }
+    }
   }
 
   @Override
@@ -64,7 +111,8 @@ final class SecondPassSecurity
   public void afterConcurrentHandlingStarted(
       HttpServletRequest request, HttpServletResponse response, Object route) {
     forWrites.saveContext(holder().getContext(), request, response);
-    if (request.getAttribute(Requests.REQUEST) != null) {
+    // The user of a session must not outlast it, because a read can wait for a long time.
+    if (Replies.isOfNode(request, route) && !sessions.containsContext(request)) {
       forApplication.saveContext(holder().getContext(), request, response);
     }
   }

@@ -140,6 +140,7 @@ class ControllersTest {
   @Test
   void secondPass_keepsTheUser_forReadsHandlersAndErrorPages() {
     assertThat(gated("read", "none", "good", "read").body()).isEqualTo("{\"sum\":0}");
+    assertThat(gated("mapped", "none", "good", "mapped").body()).isEqualTo("proposed");
     assertThat(gated("user", "none", "good", "user").body()).isEqualTo("ann");
     assertThat(gated("conflict", "none", "good", "conflict").statusCode()).isEqualTo(409);
   }

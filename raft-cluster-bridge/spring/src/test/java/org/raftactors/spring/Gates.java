@@ -44,7 +44,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * header {@code Limit} chooses a limit of the rate, which admits each {@code Ticket} once.
  */
 @Configuration(proxyBeanMethods = false)
-@Import(Gates.Routes.class)
+@Import({Gates.Routes.class, Gates.ForeignRoutes.class})
 class Gates implements WebMvcConfigurer {
 
   private final Set<String> usedTickets = ConcurrentHashMap.newKeySet();
@@ -137,6 +137,14 @@ class Gates implements WebMvcConfigurer {
   }
 
   @RestController
+  static final class ForeignRoutes {
+    @PostMapping("/gated/foreign")
+    CompletableFuture<String> foreign() {
+      return CompletableFuture.completedFuture("secret");
+    }
+  }
+
+  @RestController
   @RequestMapping("/gated")
   record Routes(RaftHttp<Add, String, Sum> raft, RaftClient<Add, String, Sum> client) {
     @PostMapping("/write")
@@ -155,14 +163,14 @@ class Gates implements WebMvcConfigurer {
       return client.propose(add);
     }
 
+    @PostMapping("/mapped")
+    Object mapped(@RequestBody Add add) {
+      return client.propose(add).thenApply(any -> "proposed");
+    }
+
     @PostMapping("/read")
     Object read() {
       return raft.read("nobody");
-    }
-
-    @PostMapping("/foreign")
-    CompletableFuture<String> foreign() {
-      return CompletableFuture.completedFuture("secret");
     }
 
     @PostMapping("/forward")
