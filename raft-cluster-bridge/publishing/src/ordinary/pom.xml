@@ -20,5 +20,11 @@
         <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-spring-boot-starter</artifactId><version>${raft.version}</version></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>reactive</id>
+      <dependencies>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webflux</artifactId></dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -160,6 +160,7 @@ class OutsideApplicationIT {
     assertThat(before)
         .contains("profile: 200 {\"blocked\":[\"mallory\"]}", "card: 200 {\"masked\":\"****4444\"}")
         .anyMatch(line -> line.startsWith("card as CBOR: 406"))
+        .anyMatch(line -> line.startsWith("converters: "))
         .anyMatch(line -> line.startsWith("wrong password: 401"));
 
     for (String file : List.of("spring/Stock", "spring/StockService", "ordinary/OwnCbor")) {
@@ -175,6 +176,21 @@ class OutsideApplicationIT {
     assertThat(observe(classPath)).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(observe(classPath, "--spring.profiles.active=cbor"))
         .anyMatch(line -> line.startsWith("card as CBOR: 200"));
+    assertThat(
+            observe(compile("-Pstarter,reactive"), "--spring.main.web-application-type=reactive"))
+        .contains("card: 200 {\"masked\":\"****4444\"}")
+        .anyMatch(line -> line.startsWith("card as CBOR: 406"));
+
+    // This annotation shows that the application has had Jackson 2, and Jackson 3 would ignore it.
+    Path main = application.resolve("src/main/java/com/example/Ordinary.java");
+    String databind = "com.fasterxml.jackson.databind";
+    String naming =
+        "@%s.annotation.JsonNaming(%<s.PropertyNamingStrategies.UpperCamelCaseStrategy.class) $0";
+    Files.writeString(
+        main,
+        Files.readString(main).replaceFirst("public record Visit", naming.formatted(databind)));
+    assertThat(observe(compile("-Pstarter")))
+        .anyMatch(line -> line.startsWith("column: {\"Day\":"));
   }
 
   /** The gate runs the starter's tests with the other version. */

@@ -1,15 +1,22 @@
 package org.raftactors.spring;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.PropertySource;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.http.codec.CodecConfigurer;
+import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
@@ -17,6 +24,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * from {@link RaftAutoConfiguration}, because it is also needed where that is excluded.
  */
 @AutoConfiguration
+@Import(JsonColumns.class)
 final class ClassPathAutoConfiguration {
 
   /**
@@ -44,19 +52,37 @@ final class ClassPathAutoConfiguration {
   }
 
   /**
-   * Hibernate prefers Jackson 2 to Jackson 3 for JSON columns. The two missing classes would show
-   * that the application has Jackson 2 anyway, from Spring Boot or from a library for OpenAPI.
+   * Since Spring 7, WebFlux adds such codecs, too. They cannot be removed, so codecs that take no
+   * type replace them. With the CBOR of Jackson 3, the codecs are the application's own.
    */
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(
-      name = {
-        "org.hibernate.type.format.jackson.Jackson3JsonFormatMapper",
-        "tools.jackson.databind.ObjectMapper"
-      })
-  @ConditionalOnMissingClass({
-    "org.springframework.boot.jackson2.autoconfigure.Jackson2AutoConfiguration",
-    "com.fasterxml.jackson.dataformat.yaml.YAMLFactory"
-  })
-  @PropertySource("classpath:org/raftactors/spring/hibernate.properties")
-  static final class HibernateWithJackson3 {}
+  @ConditionalOnClass(ServerCodecConfigurer.class)
+  @ConditionalOnMissingClass("tools.jackson.dataformat.cbor.CBORMapper")
+  static final class WithoutReactiveCbor implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+      if (bean instanceof ServerCodecConfigurer codecs) {
+        ReflectionUtils.doWithLocalMethods(
+            CodecConfigurer.DefaultCodecs.class,
+            setter -> {
+              if (setter.getName().startsWith("jacksonCbor")) {
+                Class<?>[] types = setter.getParameterTypes();
+                Object none =
+                    Proxy.newProxyInstance(types[0].getClassLoader(), types, this::refuse);
+                ReflectionUtils.invokeMethod(setter, codecs.defaultCodecs(), none);
+              }
+            });
+      }
+      return bean;
+    }
+
+    /** Spring asks a codec for its media types, and whether it takes a value, before any use. */
+    private @Nullable Object refuse(Object codec, Method method, Object[] arguments) {
+      if (method.getDeclaringClass() == Object.class) {
+        return ReflectionUtils.invokeMethod(method, this, arguments);
+      }
+      return method.getReturnType() == List.class ? List.of() : false;
+    }
+  }
 }

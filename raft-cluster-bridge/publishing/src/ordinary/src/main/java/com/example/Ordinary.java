@@ -91,12 +91,13 @@ public class Ordinary {
       say("card", get(context, "/card", "application/json", "secret"));
       say("card as CBOR", get(context, "/card", "application/cbor", "secret"));
       say("wrong password", get(context, "/card", "application/json", "wrong"));
-      var routes = context.getBean(RequestMappingHandlerAdapter.class);
-      say(
-          "converters",
-          routes.getMessageConverters().stream()
-              .map(each -> each.getClass().getSimpleName())
-              .toList());
+      for (var routes : context.getBeansOfType(RequestMappingHandlerAdapter.class).values()) {
+        say(
+            "converters",
+            routes.getMessageConverters().stream()
+                .map(each -> each.getClass().getSimpleName())
+                .toList());
+      }
       sayModules("com.fasterxml.jackson.databind.Module");
       sayModules("tools.jackson.databind.JacksonModule");
       System.getProperties().keySet().forEach(name -> say("property", name));
