@@ -36,8 +36,8 @@ public record Explanation(
    * @param id its id
    * @param address host and port of its remoting
    * @param state its membership
-   * @param condition {@code running}, {@code starting}, {@code stopped}, {@code older-release},
-   *     {@code busy} or {@code unreachable}
+   * @param condition {@code running}, {@code starting}, {@code stopped}, {@code busy} or {@code
+   *     unreachable}
    * @param drained true if it is to lead nothing
    * @param replicas number of its replicas of the application's partitions, or of the one asked
    *     about

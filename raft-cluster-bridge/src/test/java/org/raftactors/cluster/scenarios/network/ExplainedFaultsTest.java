@@ -22,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.PoisonPill;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -320,7 +319,7 @@ class ExplainedFaultsTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void fullDiskOlderReleaseAndLostDisk_areNamed() throws IOException {
+  void fullDiskAndLostDisk_areNamed() throws IOException {
     cluster.awaitIntroduced();
     accepted(() -> at("n1").replicate(4));
     finds("n1", "too-few-nodes: p1 is to have 4 voters");
@@ -338,25 +337,5 @@ class ExplainedFaultsTest {
     cluster.wipe("n3");
     up("n3");
     finds("n1", "node-rejected: n3 .*store");
-
-    // Without this actor, a node looks like one of the first release.
-    cluster
-        .get("n2")
-        .system()
-        .classicSystem()
-        .actorSelection("/system/raft-facts")
-        .tell(PoisonPill.getInstance(), null);
-    finds("n1", "older-release: n2");
-    await()
-        .atMost(LONG)
-        .until(
-            () ->
-                done(at("n1").explain(P1))
-                    .partitions()
-                    .get(0)
-                    .replicas()
-                    .get(1)
-                    .status()
-                    .isPresent());
   }
 }

@@ -4,7 +4,7 @@ import {element, table} from './dom.js';
 
 const SEVERITIES = ['critical', 'warning', 'info', 'ok'];
 const VERDICTS = {critical: 'Needs action now', warning: 'Needs attention', ok: 'Healthy'};
-const CONDITIONS = {ready: 'ok', running: '', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
+const CONDITIONS = {ready: 'ok', running: '', unreachable: 'critical', stopped: 'critical'};
 const ROLES = {leader: 'leader', follower: '', deferred: '', learner: 'info', failed: 'critical', unknown: 'critical'};
 const MOST_LINKS = 4;
 const MOST_SEGMENTS = 100;

@@ -52,7 +52,7 @@ final class Claims {
 
   static {
     // No schedule has the causes of these findings.
-    refute("certificate connection-refused older-release", (claims, finding) -> true);
+    refute("certificate connection-refused", (claims, finding) -> true);
     refute("timers-unreadable", (claims, finding) -> true);
     refute("client-has-node-role backups-fail", (claims, finding) -> true);
 

@@ -2,9 +2,7 @@ package org.raftactors.cluster.internal.operations.status;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorIdentity;
@@ -14,11 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.PartitionId;
-import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.map.system.MappedNode;
-import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.operations.status.FactsMessage.Part;
 import org.raftactors.cluster.internal.operations.status.FactsMessage.Request;
 import org.raftactors.cluster.internal.runtime.explain.FactsFormat;
@@ -35,7 +30,7 @@ import org.raftactors.internal.support.process.Stages;
 
 /**
  * Asks one node for its facts. It first asks Pekko there whether a {@link FactsActor} exists: so a
- * node of an older release is told from a silent one, and gets no message that it cannot read.
+ * node that has not been started is told from a silent one.
  *
  * @param only the partition to ask about; empty for all
  */
@@ -98,7 +93,11 @@ record FactsInquiry(
 
   private CompletableFuture<NodeAnswer> facts() {
     return identify(FactsActor.NAME)
-        .thenCompose(actor -> actor.map(this::fetch).orElseGet(this::withoutFacts));
+        .thenCompose(
+            actor ->
+                actor.isPresent()
+                    ? fetch(actor.get())
+                    : CompletableFuture.completedFuture(without(Kind.NOT_STARTED)));
   }
 
   private CompletableFuture<NodeAnswer> fetch(ActorRef<Request> actor) {
@@ -157,35 +156,6 @@ record FactsInquiry(
     return DirectAsk.<Request, Part>detached(
             actor, replyTo -> new Request(only, look, part, replyTo, cluster()), patience(), system)
         .toCompletableFuture();
-  }
-
-  private CompletableFuture<NodeAnswer> withoutFacts() {
-    return identify(Addresses.NODE)
-        .thenCompose(
-            actor ->
-                actor.isEmpty()
-                    ? CompletableFuture.completedStage(without(Kind.NOT_STARTED))
-                    : new ReplicaLooks(system, replicas())
-                        .look()
-                        .thenApply(
-                            replicas ->
-                                new NodeAnswer(
-                                    Kind.OLDER_RELEASE,
-                                    address(),
-                                    NodeFacts.untold(node.id(), replicas),
-                                    0)));
-  }
-
-  /** The replicas of a node of the first release, which has none of the system partition. */
-  private Map<PartitionId, ActorRef<RaftPartition.Command>> replicas() {
-    Map<PartitionId, ActorRef<RaftPartition.Command>> actors = new HashMap<>();
-    for (MappedPartition partition : state.map().partitions().all()) {
-      MappedReplica replica = partition.replicaOn(node.id());
-      if (replica != null && only.map(partition.id()::equals).orElse(true)) {
-        actors.put(partition.id(), addresses.replica(node, partition, replica.id()));
-      }
-    }
-    return actors;
   }
 
   private NodeAnswer without(Kind kind) {

@@ -371,8 +371,6 @@ enum Code {
    * wrong. The finding says when the clocks will have caught up.
    */
   LOG_TIME_AHEAD,
-  /** The node runs an older release, and reports only the roles and indexes of its replicas. */
-  OLDER_RELEASE,
   /** A node of a later release reports a problem for which the asked node has no code. */
   OF_LATER_RELEASE,
   /** The node that was asked does not have the newest cluster map. */

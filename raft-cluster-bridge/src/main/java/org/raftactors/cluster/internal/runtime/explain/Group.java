@@ -314,10 +314,7 @@ final class Group {
     } else if (status == null && survey.lacks(node, mapped)) {
       return Optional.of(node + " was started without its application");
     } else if (status == null) {
-      return Optional.of(
-          isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE
-              ? node + " runs an older release"
-              : "the replica on " + node + " does not answer");
+      return Optional.of("the replica on " + node + " does not answer");
     }
     return switch (status.state()) {
       case FAILED -> Optional.of("the replica on " + node + " has failed");

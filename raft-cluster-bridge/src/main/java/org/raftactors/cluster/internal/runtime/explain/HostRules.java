@@ -13,13 +13,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
 
   void apply() {
     NodeAnswer answer = survey.answer(node.id());
-    if (answer.kind() == NodeAnswer.Kind.OLDER_RELEASE) {
-      found(
-              Severity.INFO,
-              Code.OLDER_RELEASE,
-              "runs an older release, which tells nothing of its disk, network and events")
-          .report("Finish the upgrade.");
-    } else if (answer.kind() == NodeAnswer.Kind.NOT_STARTED) {
+    if (answer.kind() == NodeAnswer.Kind.NOT_STARTED) {
       warning(
               Code.NODE_STARTING,
               "has a process, but the application has not called RaftNode.start")

@@ -71,10 +71,8 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
 
   private void noMajority() {
     Group.Shortfall able = group.shortfall(group::canVote).orElseThrow();
-    boolean upgrading =
-        group.isSystem() && group.isMajority(each -> group.canVote(each) || isOlder(each));
     noLeader(
-            upgrading ? Severity.INFO : group.outage(),
+            group.outage(),
             Code.NO_MAJORITY,
             "%s of its %s can vote, which is no majority (%s)%s"
                 .formatted(
@@ -88,19 +86,13 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .figure("voters", able.voters())
         .figure("votersAble", able.count())
         .report(
-            upgrading
-                ? "Finish the upgrade."
-                : group.awaitsAFix()
-                    ? Hindrance.FIX.strip()
-                    : (mayHaveUnseenLeader()
-                            ? "Ask the other nodes, too: they may have a leader. "
-                            : "")
-                        + "Bring these voters back, and delete no data. Only if a majority is lost"
-                        + " for good, use the command `recover` or restore a backup.");
-  }
-
-  private boolean isOlder(Member member) {
-    return survey.answer(member.node()).kind() == NodeAnswer.Kind.OLDER_RELEASE;
+            group.awaitsAFix()
+                ? Hindrance.FIX.strip()
+                : (mayHaveUnseenLeader()
+                        ? "Ask the other nodes, too: they may have a leader. "
+                        : "")
+                    + "Bring these voters back, and delete no data. Only if a majority is lost"
+                    + " for good, use the command `recover` or restore a backup.");
   }
 
   /** Tells whether any of some voters exchanges messages with enough of them for a majority. */
@@ -209,8 +201,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                 next ->
                     group.isMajority(
                         each -> group.blockage(each).isEmpty() && !each.id().equals(next.id())));
-    boolean upgrading = group.isSystem() && group.voters().stream().anyMatch(this::isOlder);
-    if (!obstacles.isEmpty() && !hasSpare && !upgrading) {
+    if (!obstacles.isEmpty() && !hasSpare) {
       boolean stores = group.isMajority(each -> group.blockage(each).isEmpty());
       findings
           .warning(

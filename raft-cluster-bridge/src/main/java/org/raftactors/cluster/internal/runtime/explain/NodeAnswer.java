@@ -17,8 +17,6 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
   public enum Kind {
     /** It told its facts. */
     TOLD,
-    /** It runs a release that tells none; its replicas were asked one by one. */
-    OLDER_RELEASE,
     /** Its actor system runs, but the application has not started the node. */
     NOT_STARTED,
     /** It was reached, but its facts did not come in time. */
@@ -40,7 +38,7 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
 
   /** Tells whether the node has answered, and has started its replicas. */
   boolean runs() {
-    return kind == Kind.OLDER_RELEASE || (facts.life().started() && !facts.life().stopped());
+    return facts.life().started() && !facts.life().stopped();
   }
 
   /** Tells whether the node was reached, but nothing is known about its state. */
@@ -67,7 +65,6 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
   String condition() {
     return switch (kind) {
       case TOLD -> facts.life().stopped() ? "stopped" : runs() ? "running" : "starting";
-      case OLDER_RELEASE -> "older-release";
       case NOT_STARTED -> "starting";
       case BUSY -> "busy";
       case ONLY_HEARD, OTHER_NODE, OTHER_CLUSTER, SILENT -> "unreachable";

@@ -132,8 +132,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     boolean expected =
         group.mapped().move().isPresent()
             || group.mayBeRemoved(member)
-            || survey.lacks(member.node(), group.mapped())
-            || (group.isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE);
+            || survey.lacks(member.node(), group.mapped());
     if (answer.runs() && !expected) {
       found(Severity.WARNING, Code.REPLICA_SILENT, "does not answer, although its node does")
           .report(

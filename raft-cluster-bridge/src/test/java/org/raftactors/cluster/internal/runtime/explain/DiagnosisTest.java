@@ -277,17 +277,6 @@ class DiagnosisTest {
   }
 
   @Test
-  void systemPartition_needsNoLeader_duringAnUpgrade() {
-    scene.withoutLeader();
-    n2.kind = Kind.OLDER_RELEASE;
-    n3.kind = Kind.OLDER_RELEASE;
-
-    assertThat(scene.explain(Optional.of(ClusterMap.SYSTEM)).findings())
-        .map(Finding::severity)
-        .containsOnly(Finding.Severity.INFO);
-  }
-
-  @Test
   void snapshotUnderWay_showsItsProgress() {
     n1.earlier = Optional.of(new ReplicaFacts.Earlier(100, 100, 100, 100));
     n3.last = n3.commit = n3.applied = 10;
