@@ -23,9 +23,6 @@ import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ChangeMembers;
 import org.raftactors.Connect;
 import org.raftactors.Describe;
@@ -43,11 +40,12 @@ import org.raftactors.core.message.HeartbeatAck;
 /**
  * Bytes that released versions have written to journals, and send during rolling upgrades, are read
  * as they were meant. Each line of a file is a serializer's number, a manifest, and the bytes, in
- * the order of {@link #samples()}: new samples go to the end of their list. The file {@code
- * with-members} has what nodes write once the members of a partition have changed.
+ * the order of {@link #samples()}: new samples go to the end of their list. The journal records of
+ * all earlier releases are among these lines.
  */
 class ReleasedMessagesTest {
 
+  private static final String LAST = "0.8.0";
   private static final ActorTestKit KIT = ActorTestKit.create("released");
 
   private static final Serialization SERIALIZATION =
@@ -130,23 +128,12 @@ class ReleasedMessagesTest {
     return all;
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "0.1.0, 7",
-    "with-members, 7",
-    "0.2.0, 9",
-    "0.3.0, 9",
-    "0.4.0, 9",
-    "0.5.0, 9",
-    "0.6.0, 9",
-    "0.7.0, 10",
-    "0.8.0, 10"
-  })
-  void releasedMessages_areReadAsBefore(String release, int groups) throws Exception {
+  @Test
+  void releasedMessages_areReadAsBefore() throws Exception {
     List<List<Object>> samples = samples();
     int group = 0;
     int number = 0;
-    for (String line : lines(release)) {
+    for (String line : lines()) {
       if (line.isBlank()) {
         group++;
         number = 0;
@@ -154,31 +141,28 @@ class ReleasedMessagesTest {
       }
       Object expected = samples.get(group).get(number++);
       assertThat(read(line))
-          .as("%s, which release %s wrote as %s", expected, release, line)
+          .as("%s, which release %s wrote as %s", expected, LAST, line)
           .usingRecursiveComparison()
           .withEqualsForType(ReleasedMessagesTest::samePayload, Payload.class)
           .withEqualsForType(Object::equals, ActorRef.class)
           .isEqualTo(expected);
     }
-    assertThat(group + 1).isEqualTo(groups);
+    assertThat(group + 1).isEqualTo(10);
   }
 
   /**
    * Nodes of the last release read what this one writes. Of what goes as CBOR only the name is
    * compared: its records may grow.
    */
-  @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
-  void releasedMessages_areWrittenAsBefore(String release) throws Exception {
-    assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines(release)));
+  @Test
+  void releasedMessages_areWrittenAsBefore() throws Exception {
+    assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines()));
   }
 
   /** A comparison of messages overlooks their traces, which stand beside the commands. */
-  @ParameterizedTest
-  @ValueSource(strings = {"0.7.0", "0.8.0"})
-  void releasedRequests_keepTheirTraces_whenTheyAreRead(String release) throws Exception {
-    List<String> requests =
-        lines(release).stream().filter(line -> line.matches("\\d+ [bh] .*")).toList();
+  @Test
+  void releasedRequests_keepTheirTraces_whenTheyAreRead() throws Exception {
+    List<String> requests = lines().stream().filter(line -> line.matches("\\d+ [bh] .*")).toList();
 
     assertThat(requests).isNotEmpty().map(line -> line(read(line))).isEqualTo(requests);
   }
@@ -224,8 +208,8 @@ class ReleasedMessagesTest {
         .get();
   }
 
-  private static List<String> lines(String release) throws Exception {
-    String file = "/released/messages-" + release + ".txt";
+  private static List<String> lines() throws Exception {
+    String file = "/released/messages-" + LAST + ".txt";
     try (InputStream stream =
         Objects.requireNonNull(ReleasedMessagesTest.class.getResourceAsStream(file), file)) {
       return new String(stream.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
