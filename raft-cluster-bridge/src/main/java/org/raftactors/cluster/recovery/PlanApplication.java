@@ -239,7 +239,8 @@ final class PlanApplication {
         "",
         Optional.of(begun),
         Optional.of(Whereabouts.of(map)),
-        Optional.empty());
+        Optional.empty(),
+        old.hasRunUpgraded());
   }
 
   /** None where ranges have changed: the node then starts its replicas by the recovered map. */

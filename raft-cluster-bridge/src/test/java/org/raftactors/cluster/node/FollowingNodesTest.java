@@ -86,7 +86,8 @@ class FollowingNodesTest {
             Optional.empty(),
             Optional.empty(),
             0,
-            0);
+            0,
+            Optional.empty());
     following.heard(
         new NodeCommand.Hello(
             NodeCommand.VERSION,

@@ -71,7 +71,8 @@ class FuzzedNodeMessagesTest {
           Optional.of(new StoreNews.OtherRun(8, "pekko://x@c:3")),
           Optional.of(new StoreMark(2, 6, 41)),
           11,
-          -12);
+          -12,
+          Optional.empty());
 
   private static ActorTestKit kit;
 
@@ -125,7 +126,8 @@ class FuzzedNodeMessagesTest {
             "x",
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            false);
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     CBORMapper mapper = new CBORMapper();
     ObjectNode tree = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
@@ -221,7 +223,8 @@ class FuzzedNodeMessagesTest {
             "",
             Optional.empty(),
             Optional.of(known),
-            Optional.empty());
+            Optional.empty(),
+            false);
     CBORMapper mapper = new CBORMapper();
     ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
     assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();

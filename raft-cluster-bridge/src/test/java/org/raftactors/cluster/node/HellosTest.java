@@ -79,7 +79,8 @@ class HellosTest {
         Optional.empty(),
         Optional.empty(),
         0,
-        0);
+        0,
+        Optional.empty());
   }
 
   private boolean accepts(long run, long number, StoreNews news) {

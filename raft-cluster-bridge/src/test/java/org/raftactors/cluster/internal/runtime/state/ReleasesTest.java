@@ -34,7 +34,16 @@ class ReleasesTest {
 
   private void hearN2(boolean firstRelease) {
     StoreNews news =
-        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
+        new StoreNews(
+            "",
+            List.of(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            0,
+            Optional.empty());
     releases.heard(
         N2,
         new NodeCommand.Hello(
