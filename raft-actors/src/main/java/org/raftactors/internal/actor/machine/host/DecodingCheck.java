@@ -32,7 +32,7 @@ import org.raftactors.monitoring.LastingProblems.Problem;
  * <p>For each cause of failure it keeps the place of one command, which it decodes again every few
  * seconds. If that command is gone or has become readable, a pass looks for others.
  */
-final class DecodingCheck {
+final class DecodingCheck implements BackgroundDuty {
 
   private static final StepBound TURN = new StepBound("commands in a turn of decoding", 512, 3);
   private static final int MOST_CAUSES = 4;
@@ -119,7 +119,8 @@ final class DecodingCheck {
   }
 
   /** Ends the check and its findings, which must not outlive their state. */
-  void stop() {
+  @Override
+  public void stop() {
     if (timer != null) {
       timer.cancel();
       timer = null;
@@ -133,7 +134,8 @@ final class DecodingCheck {
     problems.end(this);
   }
 
-  void batchEnded() {
+  @Override
+  public void batchEnded() {
     for (int i = 0; !hasNews && i < sources.size(); i++) {
       hasNews = sources.get(i).takeNews();
     }

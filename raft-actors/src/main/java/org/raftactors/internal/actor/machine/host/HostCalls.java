@@ -1,15 +1,14 @@
 package org.raftactors.internal.actor.machine.host;
 
 import java.time.Duration;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeyRange;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.Tenancy;
+import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.calls.attempts.CallSweep;
@@ -22,43 +21,41 @@ import org.raftactors.internal.support.settings.BackgroundWork;
  * Runs a {@link CallSweep} while the replica leads and its state machine has handlers or calls.
  * Belongs to the {@link StateMachineHost}; nothing is durable.
  */
-final class HostCalls implements CallSweep.Host {
+final class HostCalls implements BackgroundDuty, CallSweep.Host {
 
   private final ActorSystem<?> system;
   private final ActorRef<HostMessage> self;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final HostTasks tasks;
   private final Carrier ofGroup;
-  private final LongSupplier ledTerm;
-  private final Supplier<KeyRange> range;
+  private final Tenancy tenancy;
+  private final BackgroundDuties.HostState host;
   private @Nullable Attempts attempts;
   private @Nullable CallSweep sweep;
 
   HostCalls(
       ActorContext<HostMessage> actor,
-      ReplicaBlueprint<?, ?, ?> blueprint,
+      RecoveredStateMachine<?, ?, ?> start,
       HostTasks tasks,
       Carrier ofGroup,
-      LongSupplier ledTerm,
-      Supplier<KeyRange> range) {
+      BackgroundDuties.HostState host) {
     this.system = actor.getSystem();
     this.self = actor.getSelf();
-    this.blueprint = blueprint;
+    this.blueprint = start.blueprint();
     this.tasks = tasks;
     this.ofGroup = ofGroup;
-    this.ledTerm = ledTerm;
-    this.range = range;
+    this.tenancy = start.tenancy();
+    this.host = host;
   }
 
-  /**
-   * Called after each batch, and when a reason to hold the calls begins or ends.
-   *
-   * @param term that of the last applied entry. Before an entry of its own term, a leader may have
-   *     calls that have ended long ago
-   * @param logMillis the log time of that entry
-   * @param held true if the replica is sealed, or its state is in doubt
-   */
-  void batchEnded(@Nullable Post post, long term, long logMillis, boolean held) {
+  @Override
+  public void holdChanged() {
+    batchEnded();
+  }
+
+  @Override
+  public void batchEnded() {
+    Post post = tenancy.post();
     StoredCalls stored = post == null ? null : post.calls();
     if (stored == null || (stored.kinds().isEmpty() && !stored.mayExist())) {
       return;
@@ -66,13 +63,17 @@ final class HostCalls implements CallSweep.Host {
       attempts = blueprint.environment().attempts().apply(system);
       attempts.register(stored.kinds());
     }
+    boolean held = host.held().getAsBoolean();
+    long logMillis = host.logMillis().getAsLong();
+    // Before an entry of its own term, a leader may have calls that have ended long ago.
+    long term = host.appliedTerm().getAsLong();
     if (sweep != null && (held || !sweep.leads())) {
       stop();
     }
     if (sweep != null) {
       sweep.sawLogTime(logMillis);
       sweep.batchEnded();
-    } else if (!held && ledTerm.getAsLong() == term) {
+    } else if (!held && host.ledTerm().getAsLong() == term) {
       sweep = new CallSweep(attempts, this, leaderOf(term), stored);
       sweep.sawLogTime(logMillis);
       sweep.start();
@@ -83,8 +84,8 @@ final class HostCalls implements CallSweep.Host {
     Carrier ofNode = Posts.get(system).carrierOf(blueprint.spec());
     return new CallSweep.Leader(
         blueprint.spec().partition().value(),
-        range.get(),
-        () -> ledTerm.getAsLong() == term,
+        host.range().get(),
+        () -> host.ledTerm().getAsLong() == term,
         ofNode == null ? ofGroup : ofNode,
         ofNode != null,
         BackgroundWork.forbidsCalls(system.settings().config()),
@@ -94,7 +95,8 @@ final class HostCalls implements CallSweep.Host {
   }
 
   /** Ends the sweep, which must not outlive its keys or its state machine. */
-  void stop() {
+  @Override
+  public void stop() {
     if (sweep != null) {
       sweep.close();
       sweep = null;

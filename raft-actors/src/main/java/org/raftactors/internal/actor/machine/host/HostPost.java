@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * keys, and this class carries the letters back to it. Belongs to the {@link StateMachineHost};
  * nothing is durable.
  */
-final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
+final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carrier {
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Relay.class));
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -68,6 +68,10 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   private final boolean takesBatches;
   private final HostTasks tasks;
   private final BooleanSupplier leads;
+
+  /** True if the letters must wait, as for the successor of a sealed partition. */
+  private final BooleanSupplier holds;
+
   private final Optional<Duration> forgetsAfter;
   private @Nullable Carrier carrier;
   private @Nullable Relay relay;
@@ -92,7 +96,8 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       ActorRef<RaftPartition.Command> shell,
       RecoveredStateMachine<?, ?, ?> start,
       HostTasks tasks,
-      BooleanSupplier leads) {
+      BooleanSupplier leads,
+      BooleanSupplier holds) {
     this.actor = actor;
     this.shell = shell;
     this.blueprint = start.blueprint();
@@ -101,14 +106,20 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     this.tasks = tasks;
     this.forgetsAfter = BackgroundWork.forgetPairsAfter(actor.getSystem().settings().config());
     this.leads = leads;
+    this.holds = holds;
   }
 
-  /**
-   * Called after each batch, and when a reason to hold the letters begins or ends.
-   *
-   * @param held true if the letters must wait, as for the successor of a sealed partition
-   */
-  void batchEnded(boolean held) {
+  @Override
+  public void holdChanged() {
+    batchEnded();
+  }
+
+  @Override
+  public void batchEnded() {
+    advance(holds.getAsBoolean());
+  }
+
+  private void advance(boolean held) {
     Post post = tenancy.post();
     Post.Backlog backlog = post == null ? null : post.backlog();
     if (post == null || backlog == null) {
@@ -156,7 +167,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
             if (equals(counting)) {
               counting = null;
               post.countMore();
-              batchEnded(isHeld);
+              advance(isHeld);
             }
           }
         };
@@ -223,7 +234,13 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     return Math.min(searched.nextMillis(), suspensions.nextMillis());
   }
 
-  void forgetSchedule() {
+  @Override
+  public void dropState() {
+    stop();
+    forgetSchedule();
+  }
+
+  private void forgetSchedule() {
     show(Suspension.Summary.NONE);
     if (searched != null) {
       searched.forget();
@@ -233,7 +250,8 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   }
 
   /** Ends the relay and the sweep, which must not outlive their keys or their state machine. */
-  void stop() {
+  @Override
+  public void stop() {
     pause();
     counting = null;
     swept = PairSweep.Progress.NONE;

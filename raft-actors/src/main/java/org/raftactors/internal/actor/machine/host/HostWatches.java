@@ -22,7 +22,7 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * Connects the {@link Watches} of a replica with its rows and its reads. They exist only while a
  * client watches, so other replicas do no work for them. Belongs to the {@link StateMachineHost}.
  */
-final class HostWatches {
+final class HostWatches implements BackgroundDuty {
   private static final Duration SWEEP_EVERY = Duration.ofSeconds(5);
 
   private record Running(Watches watches, Recorder recorder) {}
@@ -101,14 +101,16 @@ final class HostWatches {
             });
   }
 
-  void batchEnded() {
+  @Override
+  public void batchEnded() {
     if (running != null) {
       running.watches().tellChanges();
     }
   }
 
   /** Drops all watches. Call it before the rows change in any other way than by commands. */
-  void stop() {
+  @Override
+  public void stop() {
     Running ended = running;
     running = null;
     if (timer != null) {

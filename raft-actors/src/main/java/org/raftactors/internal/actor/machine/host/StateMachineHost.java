@@ -61,14 +61,11 @@ import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.actor.machine.starting.StoredResults;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.apply.HostedState;
-import org.raftactors.internal.commands.post.Post;
-import org.raftactors.internal.commands.post.StoredCommands;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.snapshot.RestoreOutcome;
@@ -143,10 +140,7 @@ public final class StateMachineHost<C, Q, R> {
   private final HostViews views;
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
-  private final HostPost post;
-  private final HostCalls attempts;
-  private final DecodingCheck decoding;
-  private final HostWatches watches;
+  private final BackgroundDuties duties;
   private final Surroundings replica;
   private final MachineFacts facts;
   private final BatchBudget.Share produced;
@@ -186,6 +180,7 @@ public final class StateMachineHost<C, Q, R> {
     this.label = blueprint.label();
     this.tenancy = start.tenancy();
     this.progress = progress;
+    this.position = start.position();
     this.answers = new HostAnswers<>(blueprint, start.traits(), actor.getSystem(), progress);
     this.source =
         new SnapshotSource(
@@ -202,29 +197,24 @@ public final class StateMachineHost<C, Q, R> {
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
-    this.post = new HostPost(actor, shell, start, tasks, replica.leads());
-    this.decoding =
-        new DecodingCheck(
-            blueprint.spec().partition(),
-            blueprint.codecs().command(),
-            blueprint.environment().decoding(),
-            LastingProblems.get(actor.getSystem()),
-            tasks::after);
-    this.watches = new HostWatches(actor.getSystem(), answers, tasks);
+    this.facts = new MachineFacts(blueprint, replica.stored());
+    var state =
+        new BackgroundDuties.HostState(
+            replica.ledTerm(),
+            () -> position.term(),
+            source::timestampMillis,
+            () -> facts.rangeOf(hosted.state()),
+            () -> source.fence().sealed() || disputed || isUnchecked());
+    this.duties = new BackgroundDuties(actor, shell, start, tasks, answers, state);
     this.replica = replica;
     this.produced = BatchBudget.get(actor.getSystem()).join();
     this.behind =
         new HostWriteBehind(
             label, produced, tasks, progress, blueprint.environment().clock()::nanos);
-    this.facts = new MachineFacts(blueprint, replica.stored());
-    this.attempts =
-        new HostCalls(
-            actor, blueprint, tasks, post, replica.ledTerm(), () -> facts.rangeOf(hosted.state()));
     if (start.traits().rebuildable()) {
       source.sparePeriodicSnapshots();
     }
     this.divisible = start.traits().divisible();
-    this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
 
@@ -298,7 +288,7 @@ public final class StateMachineHost<C, Q, R> {
       List<HostedEntry> due =
           new ArrayList<>(hosted.due(find.logMillis(), find.maxCount(), find.maxBytes()));
       boolean serves = stateMachine != null && !blocked;
-      progress.scheduledMillis(serves ? post.addDue(find.logMillis(), due) : Long.MAX_VALUE);
+      progress.scheduledMillis(serves ? duties.post.addDue(find.logMillis(), due) : Long.MAX_VALUE);
       shell.tell(new ShellMessage.Due(due));
     } else if (message instanceof HostMessage.Compacted compacted) {
       hosted.compactedTo(compacted.index());
@@ -308,7 +298,7 @@ public final class StateMachineHost<C, Q, R> {
       onResume();
     } else if (message instanceof HostMessage.Disputed notice) {
       disputed = notice.disputed();
-      relay();
+      holdChanged();
     } else {
       throw new IllegalArgumentException("not a message of a running host: " + message.getClass());
     }
@@ -347,7 +337,7 @@ public final class StateMachineHost<C, Q, R> {
             Objects.requireNonNull(tenancy.post()));
     List<Payload> records = evaluation.run(produced, evaluatedAt);
     evaluatedAt = clock.nanos();
-    Optional.ofNullable(evaluation.returned()).ifPresent(post::commandReturned);
+    Optional.ofNullable(evaluation.returned()).ifPresent(duties.post::commandReturned);
     progress.otherCall(false);
     return records;
   }
@@ -405,7 +395,7 @@ public final class StateMachineHost<C, Q, R> {
       boolean wasUnchecked = isUnchecked();
       blocked = true;
       if (wasUnchecked) {
-        relay();
+        holdChanged();
       }
       logger.debug("{} cannot read entry {}", label, e.told().index(), LogText.redact(e));
       shell.tell(e.told());
@@ -460,10 +450,7 @@ public final class StateMachineHost<C, Q, R> {
   private void reshape(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     LogEntry entry = batch.entries().get(0);
     Attachment attachment = Attachment.of(entry);
-    post.stop();
-    attempts.stop();
-    decoding.stop();
-    watches.stop();
+    duties.stop();
     if (attachment == null || attachment instanceof Attachment.Seal) {
       pass(entry);
       reshaped(machine, batch);
@@ -522,9 +509,7 @@ public final class StateMachineHost<C, Q, R> {
   private void fenceApplied() {
     answers.applied(source.fence());
     reshaper.passed(source.fence());
-    StoredCommands timers = new StoredTimers(hosted.state());
-    Post rows = tenancy.post();
-    decoding.start(rows == null ? List.of(timers) : List.of(rows.stored(), timers));
+    duties.start(hosted.state(), tenancy.post());
   }
 
   /** Tells the size of the state, and that a snapshot is due. */
@@ -588,20 +573,16 @@ public final class StateMachineHost<C, Q, R> {
     store(machine, last.position(), digests.endBatch(last, hosted.state(), replica.replay()));
     progress.returned();
     hosted.publish();
-    progress.scheduledMillis(post.nextScheduled());
+    progress.scheduledMillis(duties.post.nextScheduled());
     answers.tellProposers();
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
-    relay();
-    decoding.batchEnded();
-    watches.batchEnded();
+    duties.batchEnded();
   }
 
-  private void relay() {
+  private void holdChanged() {
     if (stateMachine != null) {
-      boolean held = source.fence().sealed() || disputed || isUnchecked();
-      post.batchEnded(held);
-      attempts.batchEnded(tenancy.post(), position.term(), source.timestampMillis(), held);
+      duties.holdChanged();
     }
   }
 
@@ -630,7 +611,7 @@ public final class StateMachineHost<C, Q, R> {
       answers.tellReader(
           read, CoreAnswers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else if (WatchRequest.isIn(read.query())) {
-      watches.receive(read, tenancy.recorder(), position);
+      duties.watches.receive(read, tenancy.recorder(), position);
     } else {
       answers.tellReader(
           read, answers.query(read, machine, tenancy.post(), position, hosted::notOwned));
@@ -652,11 +633,7 @@ public final class StateMachineHost<C, Q, R> {
     produced.end();
     behind.stop();
     hosted.stop();
-    post.stop();
-    attempts.stop();
-    post.forgetSchedule();
-    decoding.stop();
-    watches.stop();
+    duties.dropState();
     try {
       views.withdraw();
     } finally { // whatever its closing throws: the next incarnation waits for this
@@ -671,11 +648,7 @@ public final class StateMachineHost<C, Q, R> {
           FailureCode.MACHINE_FAILED,
           label + " is at " + position + " and is to go back to " + install.position());
     }
-    post.stop();
-    attempts.stop();
-    post.forgetSchedule();
-    decoding.stop();
-    watches.stop();
+    duties.dropState();
     behind.writeNow();
     stateMachine = null; // its memory is needed for the other
     lacked = null;
