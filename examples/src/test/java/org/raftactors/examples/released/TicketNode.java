@@ -1,6 +1,5 @@
 package org.raftactors.examples.released;
 
-import static org.awaitility.Awaitility.await;
 import static org.raftactors.fixtures.Await.get;
 
 import com.typesafe.config.Config;
@@ -59,9 +58,6 @@ final class TicketNode implements AutoCloseable {
     var application = RaftApplication.of(Tickets.CODECS, machines.apply(system));
     get(node.start(application));
     client = node.client(application);
-    await("the raise of the level")
-        .atMost(Duration.ofMinutes(3))
-        .until(() -> node.cluster().level() >= 8);
   }
 
   static Path store(Path directory) {

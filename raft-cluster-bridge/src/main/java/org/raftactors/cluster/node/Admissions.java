@@ -61,16 +61,6 @@ final class Admissions {
     }
   }
 
-  /** Tells whether the sender of a request may take the place of a node in this cluster. */
-  static boolean replacesIn(JoinRequest request, NodeRecord cluster) {
-    return !request.replaces().isEmpty()
-        && ClusterKind.from(request.kind()).accepts(cluster.clusterId())
-        && request
-            .expected()
-            .map(id -> id.equals(JoinRequest.UNCHOSEN) || cluster.lineage().contains(id))
-            .orElse(true);
-  }
-
   /**
    * A node asks to be taken in.
    *

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Start of this node's replicas, as part of the node's actor. Once the node belongs to its cluster,
  * the store is asked which journals are there, and the other nodes what they remember of it; then
- * the replicas run, unless the {@link UpgradeCheck} holds them back. Nothing of it is durable but
- * what {@link RollbackGuard} notes.
+ * the replicas run. Nothing of it is durable but what {@link RollbackGuard} notes.
  */
 final class Launch {
 
@@ -29,18 +28,15 @@ final class Launch {
   private final NodeSettings settings;
   private final RollbackGuard rollbackGuard;
   private final Hosting hosting;
-  private final UpgradeCheck upgrade;
   private BootstrapOutput.@Nullable Start wanted;
   private Set<StoredReplica> journals = Set.of();
-  private boolean hasSeenJournals;
   private boolean awaitsMap;
 
-  Launch(NodeSetup setup, RollbackGuard rollbackGuard, Hosting hosting, UpgradeCheck upgrade) {
+  Launch(NodeSetup setup, RollbackGuard rollbackGuard, Hosting hosting) {
     this.setup = setup;
     this.settings = setup.settings();
     this.rollbackGuard = rollbackGuard;
     this.hosting = hosting;
-    this.upgrade = upgrade;
   }
 
   /** Tells whether the replicas are to start, and have not. */
@@ -134,21 +130,6 @@ final class Launch {
   void journalsSeen(NodeRecord cluster, NodeCommand.JournalsSeen seen) {
     rollbackGuard.journalsSeen(cluster, seen);
     journals = seen.found();
-    hasSeenJournals = true;
-  }
-
-  /** Tells whether only the memory of the other nodes is still needed for the start. */
-  boolean mayBegin() {
-    return isUnderWay() && hasSeenJournals && awaitedUpgrade().isEmpty();
-  }
-
-  /** Returns the reason why the replicas have not started, or an empty text. */
-  String waitsFor() {
-    return awaitedUpgrade().orElseGet(rollbackGuard::waitsFor);
-  }
-
-  private Optional<String> awaitedUpgrade() {
-    return upgrade.waitsFor(setup.state().map(), rollbackGuard.holdings().whereabouts());
   }
 
   /** No replica starts before the store has told: it is asked again. */

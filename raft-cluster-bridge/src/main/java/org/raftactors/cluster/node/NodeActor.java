@@ -77,7 +77,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private final Hellos hellos;
   private final ClusterJoiner joiner;
   private final Hosting hosting;
-  private final UpgradeCheck upgrade;
   private final Launch launch;
   private final Upkeep upkeep;
   private final OwnCondition condition;
@@ -116,8 +115,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     this.reports = new ClusterReports(context.getSystem(), setup.state(), setup.addresses());
     long run = process.random().nextLong();
     this.rollbackGuard = new RollbackGuard(context, setup, entering.identity(), run, presence);
-    this.upgrade = new UpgradeCheck(settings.self());
-    this.launch = new Launch(setup, rollbackGuard, hosting, upgrade);
+    this.launch = new Launch(setup, rollbackGuard, hosting);
     this.hellos =
         new Hellos(
             context.getLog(),
@@ -215,9 +213,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return recall(rollbackGuard.notWritten());
     }
     loaded = true;
-    if (found.hasRunUpgraded()) {
-      upgrade.markUpgraded();
-    }
     found.upgraded().ifPresent(setup.state().releases()::wereHeard);
     RecordEvent.latestRecord(events)
         .filter(NodeRecord::wasRecovered) // Release 0.1.0 cannot open recovered data.
@@ -238,11 +233,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
 
   private Behavior<NodeCommand> onJournalsSeen(NodeCommand.JournalsSeen seen) {
     entry().greeting().record().ifPresent(cluster -> launch.journalsSeen(cluster, seen));
-    return beginIfAllowed();
-  }
-
-  private Behavior<NodeCommand> beginIfAllowed() {
-    return launch.mayBegin() ? recall(rollbackGuard.begin(now())) : this;
+    return launch.isUnderWay() ? recall(rollbackGuard.begin(now())) : this;
   }
 
   private Behavior<NodeCommand> onLookAgain() {
@@ -309,7 +300,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private void begin() {
-    upgrade.markUpgraded();
     if (!stopping && entering.fence().isOpen() && launch.begin()) {
       hellos.sendAll(entry().greeting(), joiner.view());
     }
@@ -331,29 +321,13 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     } else if (!hellos.screen(hello, entry().greeting())) {
       return execute(entering.heard(hello, now()));
     }
+    String from = hello.greeting().from();
+    boolean newRun = hellos.isNewRun(hello);
     if (admissions.dismisses(hello, hellos.addressOf(hello), entry().greeting().record())) {
       return this;
     } else if (launch.isBehind(hello, entry().greeting().record())) {
       setup.addresses().actorAt(hellos.addressOf(hello)).ifPresent(entering::ask);
     }
-    String from = hello.greeting().from();
-    if (hellos.knows(from) && hello.to().equals(settings.self().value())) {
-      upgrade.heard(hello);
-      Optional<String> refusal = upgrade.refusal(hello, rollbackGuard.holdings().whereabouts());
-      Optional<String> objection = upgrade.objection(hello);
-      if (refusal.isPresent()) {
-        return refuse(refusal.get());
-      } else if (objection.isPresent()) {
-        hellos.warn(from, objection.get());
-        return this;
-      }
-    }
-    return listenTo(hello);
-  }
-
-  private Behavior<NodeCommand> listenTo(NodeCommand.Hello hello) {
-    String from = hello.greeting().from();
-    boolean newRun = hellos.isNewRun(hello);
     if (!hellos.accepts(hello, entry().isInitial(from))) {
       return this;
     }
@@ -371,21 +345,13 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         && (needed || rollbackGuard.objectsTo(from, hellos.addressOf(hello), now()))) {
       hellos.answer(hello, entry().greeting(), joiner.view());
     }
-    return next == this ? beginIfAllowed() : next;
+    return next;
   }
 
   private Behavior<NodeCommand> onJoinRequest(NodeCommand.JoinRequest request) {
     boolean isInDoubt = !entering.fence().isOpen() || !forgotten.isEmpty();
     if (loaded && !stopping && !isInDoubt && Admissions.isWellFormed(request)) {
       admissions.asked(request, entry().greeting().record(), hosting.isRunning());
-      if (entry()
-          .greeting()
-          .record()
-          .filter(it -> Admissions.replacesIn(request, it))
-          .isPresent()) {
-        upgrade.replaces(request.replaces());
-        return beginIfAllowed();
-      }
     }
     return this;
   }
@@ -451,7 +417,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     if (!entry().isSeeking()) {
       hellos.sendAll(entry().greeting(), joiner.view());
     }
-    String waitsFor = launch.isUnderWay() ? launch.waitsFor() : entering.waitsFor(now());
+    String waitsFor = launch.isUnderWay() ? rollbackGuard.waitsFor() : entering.waitsFor(now());
     setup.state().waitFor(waitsFor);
     if ((ticks == REMIND_FIRST || ticks % REMIND_EVERY == 0) && !waitsFor.isEmpty()) {
       repeated

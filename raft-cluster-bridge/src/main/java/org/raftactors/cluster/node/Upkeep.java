@@ -29,7 +29,6 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.hosting.HandOver;
 import org.raftactors.cluster.internal.runtime.hosting.Sleepers;
 import org.raftactors.cluster.internal.runtime.hosting.Waker;
-import org.raftactors.cluster.internal.runtime.state.LevelRaise;
 import org.raftactors.cluster.internal.runtime.state.MapCourier;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
@@ -71,7 +70,6 @@ final class Upkeep {
   private final Waker waker;
   private final ApplicationUpkeep applications;
   private final NetworkUpkeep network;
-  private final LevelRaise raise;
   private final ActorRef<MapCourier.Command> courier;
   private final EvenVoters evenVoters = new EvenVoters();
   private final Set<Long> damaged = new TreeSet<>();
@@ -101,8 +99,6 @@ final class Upkeep {
     this.applications = new ApplicationUpkeep(setup);
     this.network = new NetworkUpkeep(context.getSystem(), setup.state());
     this.self = setup.settings().self();
-    this.raise =
-        new LevelRaise(setup.state(), setup.addresses(), setup.changes(), this::introduction);
     this.courier =
         context.spawn(
             MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME, OwnActors.CHILD);
@@ -190,7 +186,6 @@ final class Upkeep {
 
   /** Does what is due. Returns a node to ask where the others are, if this one has lost track. */
   Optional<ActorRef<NodeCommand>> tick() {
-    raise.tick();
     look();
     waker.tick();
     applications.tick();
@@ -227,7 +222,7 @@ final class Upkeep {
     if (map.version() < 1 || own == null || ticks % PAUSE != 0) {
       return;
     }
-    introduce();
+    introduce(own);
     if (own.level() > 0) {
       setup.state().releases().roundHasPassed(map);
     }
@@ -297,8 +292,9 @@ final class Upkeep {
   }
 
   /** Zone and level enter the map together, and nothing moves before all levels are there. */
-  private void introduce() {
-    if (introduction(setup.state().map()).isPresent()) {
+  private void introduce(MappedNode own) {
+    if (introduction(setup.state().map()).isPresent()
+        && own.store().equals(setup.store().storeId().toString())) {
       var unused = setup.changes().change(this::introduction, PATIENCE);
     }
   }
@@ -334,7 +330,6 @@ final class Upkeep {
     RosterNode address = setup.addresses().self(self);
     MappedNode known = map.node(self);
     return Optional.ofNullable(known)
-        .filter(node -> node.store().equals(setup.store().storeId().toString()))
         .map(node -> node.at(address.host(), address.port(), Feature.NEWEST_LEVEL))
         .map(node -> node.in(setup.settings().zone()))
         .filter(node -> !node.equals(known))

@@ -239,8 +239,7 @@ final class PlanApplication {
         "",
         Optional.of(begun),
         Optional.of(Whereabouts.of(map)),
-        Optional.empty(),
-        old.hasRunUpgraded());
+        Optional.empty());
   }
 
   /** None where ranges have changed: the node then starts its replicas by the recovered map. */

@@ -86,8 +86,7 @@ class FollowingNodesTest {
             Optional.empty(),
             Optional.empty(),
             0,
-            0,
-            Optional.empty());
+            0);
     following.heard(
         new NodeCommand.Hello(
             NodeCommand.VERSION,

@@ -71,8 +71,7 @@ class FuzzedNodeMessagesTest {
           Optional.of(new StoreNews.OtherRun(8, "pekko://x@c:3")),
           Optional.of(new StoreMark(2, 6, 41)),
           11,
-          -12,
-          Optional.empty());
+          -12);
 
   private static ActorTestKit kit;
 
@@ -126,8 +125,7 @@ class FuzzedNodeMessagesTest {
             "x",
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
-            false);
+            Optional.empty());
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     CBORMapper mapper = new CBORMapper();
     ObjectNode tree = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
@@ -223,8 +221,7 @@ class FuzzedNodeMessagesTest {
             "",
             Optional.empty(),
             Optional.of(known),
-            Optional.empty(),
-            false);
+            Optional.empty());
     CBORMapper mapper = new CBORMapper();
     ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
     assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();

@@ -79,8 +79,7 @@ class HellosTest {
         Optional.empty(),
         Optional.empty(),
         0,
-        0,
-        Optional.empty());
+        0);
   }
 
   private boolean accepts(long run, long number, StoreNews news) {

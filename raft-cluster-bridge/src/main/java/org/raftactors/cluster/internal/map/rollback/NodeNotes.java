@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.map.rollback;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +21,6 @@ import org.raftactors.cluster.internal.map.system.Whereabouts;
  * @param whereabouts the newest known nodes of the cluster, if its map was ever changed
  * @param upgraded the format level of each node whose last hello came from a release after 0.1.0.
  *     Releases before 0.5.0 ignore and drop this field
- * @param hasRunUpgraded true once replicas of release 0.9.0 or later have run here. Earlier
- *     releases ignore and drop this field
  */
 public record NodeNotes(
     int version,
@@ -34,8 +31,7 @@ public record NodeNotes(
     String forgotten,
     Optional<List<StoredReplica>> laterBegun,
     Optional<Whereabouts> whereabouts,
-    Optional<Map<String, Integer>> upgraded,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasRunUpgraded) {
+    Optional<Map<String, Integer>> upgraded) {
 
   /** The version that this program writes, and the only one that it reads. */
   public static final int VERSION = 1;
@@ -51,8 +47,7 @@ public record NodeNotes(
           "",
           Optional.empty(),
           Optional.empty(),
-          Optional.empty(),
-          false);
+          Optional.empty());
 
   /** Copies the collections. */
   public NodeNotes {

@@ -60,7 +60,6 @@ public final class StoreMemory {
   private final Holdings holdings = new Holdings();
   private String forgotten = "";
   private @Nullable NodeNotes writing;
-  private boolean hasRunUpgraded;
   private boolean wanted;
   private boolean doubting;
   private boolean changed;
@@ -108,7 +107,6 @@ public final class StoreMemory {
     holdings.whereabouts().ifPresent(inquiry::among);
     durable.known().forEach(each -> known.put(each.node(), each));
     durable.upgraded().ifPresent(upgraded::putAll);
-    hasRunUpgraded = durable.hasRunUpgraded();
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
   }
@@ -306,8 +304,7 @@ public final class StoreMemory {
         recentRuns.beside(to, address, now),
         Optional.ofNullable(held.get(to)),
         asks() ? inquiry.question() : Inquiry.NONE,
-        answered,
-        Optional.of(hasRunUpgraded));
+        answered);
   }
 
   /** The nodes that the replicas wait for before they start, in words; empty if they do not. */
@@ -407,8 +404,6 @@ public final class StoreMemory {
 
   /** Without syncs a power failure may lose the end of the store, so it tells nobody of a start. */
   private void begin() {
-    urgent |= !hasRunUpgraded;
-    hasRunUpgraded = true;
     OptionalLong batch = synced.get();
     if (batch.isPresent()) {
       write(history.startedBy(self.run(), batch.getAsLong()));
@@ -439,8 +434,7 @@ public final class StoreMemory {
             forgotten,
             holdings.begun().noted(),
             holdings.whereabouts(),
-            Optional.of(upgraded),
-            hasRunUpgraded);
+            Optional.of(upgraded));
     outputs.add(new MemoryOutput.Write(writing));
   }
 

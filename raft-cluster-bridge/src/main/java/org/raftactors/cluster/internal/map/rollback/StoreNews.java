@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.map.rollback;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +16,6 @@ import java.util.Optional;
  *     holds it: the last starts may not reach back to it
  * @param question a number that the receiver is to give back at once, 0 for none
  * @param answered the question of the receiver that this hello was written for, 0 for none
- * @param upgraded true if replicas of release 0.9.0 or later have run on the sender's store.
- *     Earlier releases leave it out
  */
 public record StoreNews(
     String address,
@@ -28,8 +25,7 @@ public record StoreNews(
     Optional<OtherRun> other,
     Optional<StoreMark> held,
     long question,
-    long answered,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> upgraded) {
+    long answered) {
 
   /** True if the sender waits for an answer to this very hello. */
   public boolean asks() {

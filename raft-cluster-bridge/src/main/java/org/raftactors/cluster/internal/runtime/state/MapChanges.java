@@ -63,8 +63,7 @@ public final class MapChanges {
   }
 
   /**
-   * Changes the map. This waits for the {@link LevelRaise}, because the rules refuse some commands
-   * at a lower level.
+   * Changes the map.
    *
    * @param change gives the command for a map; empty if that is as it should be
    * @param within time for all attempts
@@ -74,13 +73,7 @@ public final class MapChanges {
    */
   public CompletionStage<SystemAnswer> change(
       Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
-    return new Request(change, within, true, LevelRaise.LEVEL).attempt();
-  }
-
-  /** The same for the steps of the {@link LevelRaise} itself. */
-  CompletionStage<SystemAnswer> changeAtAnyLevel(
-      Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
-    return new Request(change, within, true, 0).attempt();
+    return new Request(change, within, true).attempt();
   }
 
   /**
@@ -89,7 +82,7 @@ public final class MapChanges {
    */
   public CompletionStage<SystemAnswer> changeOnce(
       Function<ClusterMap, SystemCommand> change, Duration within) {
-    return new Request(change.andThen(Optional::of), within, false, LevelRaise.LEVEL).attempt();
+    return new Request(change.andThen(Optional::of), within, false).attempt();
   }
 
   /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
@@ -194,7 +187,6 @@ public final class MapChanges {
     private final long began = process.nanoTime();
     private final long end;
     private final boolean repeatable;
-    private final int lowestLevel;
     private boolean mayBeDone;
 
     /** The last proposal with an unknown outcome. It can take effect until the map has changed. */
@@ -207,14 +199,10 @@ public final class MapChanges {
     private long neededVersion = Long.MIN_VALUE;
 
     Request(
-        Function<ClusterMap, Optional<SystemCommand>> change,
-        Duration within,
-        boolean repeatable,
-        int lowestLevel) {
+        Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
       this.change = change;
       this.end = began + within.toNanos();
       this.repeatable = repeatable;
-      this.lowestLevel = lowestLevel;
     }
 
     CompletionStage<SystemAnswer> attempt() {
@@ -225,7 +213,7 @@ public final class MapChanges {
           || (mayBeDone && !repeatable)) {
         return CompletableFuture.failedStage(
             mayBeDone ? inDoubt() : new NotChangedException(obstacle()));
-      } else if (map.version() < 1 || map.level() < lowestLevel) {
+      } else if (map.version() < 1) {
         return again();
       } else if (doubtful != null && doubtful.version() == map.version()) {
         // The function might now want no change, and its caller would report a false refusal.

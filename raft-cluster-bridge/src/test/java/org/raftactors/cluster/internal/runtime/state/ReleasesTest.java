@@ -34,16 +34,7 @@ class ReleasesTest {
 
   private void hearN2(boolean firstRelease) {
     StoreNews news =
-        new StoreNews(
-            "",
-            List.of(),
-            0,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            0,
-            0,
-            Optional.empty());
+        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
     releases.heard(
         N2,
         new NodeCommand.Hello(

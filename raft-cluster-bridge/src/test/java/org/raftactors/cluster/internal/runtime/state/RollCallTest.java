@@ -43,16 +43,7 @@ class RollCallTest {
   /** Notes a hello of the lowest level, or a hello of release 0.1.0. */
   private void hear(NodeId node, boolean firstRelease) {
     StoreNews news =
-        new StoreNews(
-            "",
-            List.of(),
-            0,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            0,
-            0,
-            Optional.empty());
+        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
     state
         .releases()
         .heard(
