@@ -41,8 +41,8 @@
 
     <!-- JVMs with tests are short-lived and share few processors: the second compiler and the verifier cost more than they gain. Huge pages exist on Linux only. -->
     <test.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
-    <!-- The profile for JDK 24 and later sets these options. -->
-    <test.jvm.permissions/>
+    <!-- Without these options, each JVM with tests warns of RocksDB's native code and of Pekko's use of Unsafe. -->
+    <test.jvm.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.permissions>
 
     <!-- Tests provoke many errors on purpose. Their logs go to target/surefire-reports and target/failsafe-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -62,7 +62,7 @@
     <test.classes.folder>test-classes</test.classes.folder>
 
     <!-- The profile for later JDKs changes these checks. -->
-    <javac.lint>all,-processing,-serial,-classfile</javac.lint>
+    <javac.lint>all,-processing,-serial,-classfile,-this-escape</javac.lint>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
     <!-- The profile "checks" puts Error Prone in the place of this option of the compiler. -->
@@ -75,79 +75,82 @@
     <scala.version>2.13.18</scala.version>
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
-    <typesafe-config.version>1.4.9</typesafe-config.version>
+    <typesafe-config.version>1.4.10</typesafe-config.version>
     <!-- Only for compiling and testing. An application adds this module in the version of its Pekko. -->
-    <pekko-discovery.version>1.2.1</pekko-discovery.version>
+    <pekko-discovery.version>1.6.0</pekko-discovery.version>
     <pekko-http.version>1.3.0</pekko-http.version>
-    <!-- As that of pekko-serialization-jackson. -->
-    <jackson.version>2.21.6</jackson.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <!-- The minor version is that of pekko-serialization-jackson, because Jackson's module for Scala refuses any other. -->
+    <jackson.version>2.21.10</jackson.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <!-- Queries by slices need this version, which runs on the core above. -->
     <pekko-projection-eventsourced.version>1.1.0</pekko-projection-eventsourced.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
-    <vertx.version>5.2.3</vertx.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <vertx.version>5.2.5</vertx.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <h2.version>2.3.232</h2.version>
-    <kotlin.version>2.2.21</kotlin.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <h2.version>2.6.260</h2.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- As those of Spring Boot. -->
     <spring.version>6.2.19</spring.version>
     <spring-security.version>6.5.11</spring-security.version>
     <servlet.version>6.0.0</servlet.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
 
     <!-- OutsideApplicationIT also runs an application with these versions. -->
     <pekko.lowest.version>1.1.5</pekko.lowest.version>
     <pekko.lowest-for-journal.version>1.2.1</pekko.lowest-for-journal.version>
-    <jackson.highest.version>2.23.0</jackson.highest.version>
-    <spring-boot.highest.version>4.2.0</spring-boot.highest.version>
+    <jackson.highest.version>2.23.1</jackson.highest.version>
+    <spring-boot.highest.version>4.2.1</spring-boot.highest.version>
 
+    <!-- Earlier releases run with these in the tests of upgrades. -->
+    <rocksdb.last-release.version>11.8.1</rocksdb.last-release.version>
+    <paranamer.version>2.8.3</paranamer.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <selenium.version>4.53.0</selenium.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
     <scalatest.version>3.2.20</scalatest.version>
     <scalatest-junit-runner.version>0.2.0</scalatest-junit-runner.version>
 
-    <!-- Error Prone 2.42.0 and google-java-format 1.28.0 are the last ones that run on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <checkstyle.version>12.3.1</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <!-- Version 2 lays out lambdas in another way, and so would change most files. -->
+    <google-java-format.version>1.37.0</google-java-format.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
 
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
-    <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
-    <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
-    <maven-jar-plugin.version>3.4.2</maven-jar-plugin.version>
-    <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
-    <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
-    <mermaid.version>11.6.0</mermaid.version>
-    <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
+    <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <mermaid.version>11.15.0</mermaid.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
-    <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
-    <pitest-maven.version>1.22.0</pitest-maven.version>
+    <flatten-maven-plugin.version>1.10.2</flatten-maven-plugin.version>
+    <pitest-maven.version>1.30.2</pitest-maven.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <scala-maven-plugin.version>4.9.10</scala-maven-plugin.version>
-    <spotless-maven-plugin.version>3.0.0</spotless-maven-plugin.version>
+    <scala-maven-plugin.version>4.10.3</scala-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -542,7 +545,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
-            <release>17</release>
+            <release>25</release>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -630,7 +633,7 @@
             </execution>
           </executions>
           <configuration>
-            <release>17</release>
+            <release>25</release>
             <!-- The jars have module names, but the code is built on the class path. This mode passes no source path. -->
             <legacyMode>true</legacyMode>
             <additionalOptions>
@@ -740,11 +743,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Raft Actors needs JDK 17 or later, but Maven runs on ${java.version}. Point JAVA_HOME at a newer JDK.</message>
+                  <version>[25,)</version>
+                  <message>Raft Actors needs JDK 25 or later, but Maven runs on ${java.version}. Point JAVA_HOME at a newer JDK.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -756,7 +759,7 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone, NullAway, the formatter and Checkstyle. They use internals of javac, and work on JDK 17 to 25.
+      <!-- Error Prone, NullAway, the formatter and Checkstyle. They use internals of javac.
            The last two run before a module's tests, so that the gate reports them early. -->
       <id>checks</id>
       <properties>
@@ -967,24 +970,14 @@
       </build>
     </profile>
     <profile>
-      <!-- Each JDK adds warnings, which must not stop a user's build. CI builds with JDK 17, where any warning fails. -->
-      <id>jdk-after-17</id>
+      <!-- Each JDK adds warnings, which must not stop a user's build. CI builds with JDK 25, where any warning fails. -->
+      <id>jdk-after-25</id>
       <activation>
-        <jdk>[18,)</jdk>
+        <jdk>[26,)</jdk>
       </activation>
       <properties>
         <javac.lint>none</javac.lint>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Without these options, each JVM with tests warns of RocksDB's native code and of Pekko's use of Unsafe. -->
-      <id>jdk-after-23</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jvm.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.permissions>
       </properties>
     </profile>
     <!-- A test that -Dtest or -Dit.test names runs whatever its tag is. -->

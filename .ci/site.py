@@ -59,7 +59,7 @@ def write_javadoc(modules):
     (WORK / "overview.html").write_text(re.sub(r"<code>(org\.raftactors\..*?)</code>", r"{@link \1}", overview), "utf-8")
 
     home = os.environ.get("JAVA_HOME")
-    command = [Path(home, "bin/javadoc") if home else "javadoc", "-quiet", "-notimestamp", "-encoding", "UTF-8", "--release", "17"]
+    command = [Path(home, "bin/javadoc") if home else "javadoc", "-quiet", "-notimestamp", "-encoding", "UTF-8", "--release", "25"]
     command += ["-d", JAVADOC, "-overview", WORK / "overview.html", "-doctitle", "Raft Actors", "-windowtitle", "Raft Actors"]
     command += ["-header", '<a href="{@docRoot}/../index.html">Manual</a>']
     command += ["-sourcepath", os.pathsep.join(map(str, folders)), "-classpath", class_path]

@@ -300,6 +300,35 @@
               <outputDirectory>${project.build.directory}/lib/ca</outputDirectory>
             </configuration>
           </execution>
+          <!-- The tests of upgrades build earlier releases, which need these libraries. -->
+          <execution>
+            <id>libraries-of-earlier-releases</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>${rocksdb.last-release.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.module</groupId>
+                  <artifactId>jackson-module-scala_${scala.binary.version}</artifactId>
+                  <version>${jackson.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.thoughtworks.paranamer</groupId>
+                  <artifactId>paranamer</artifactId>
+                  <version>${paranamer.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/lib-of-earlier-releases</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Makes the class archive for the process tests. For that, two nodes run on loopback for some seconds. -->

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
@@ -36,24 +36,3 @@ jobs:
             **/target/*-reports
             **/target/node-simulation
             **/target/process-tests/**/*.log
-
-  quick-tier:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        jdk: ["21", "25"]
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.jdk }}
-          cache: maven
-      - run: mvn -B verify
-      - if: failure()
-        uses: actions/upload-artifact@v4
-        with:
-          name: quick-tier-reports-jdk-${{ matrix.jdk }}
-          path: "**/target/*-reports"

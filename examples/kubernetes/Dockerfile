@@ -1,7 +1,7 @@
 # The key-value service. From the root of the project:
 #   mvn -B -Dmaven.test.skip clean package
 #   docker build -f examples/kubernetes/Dockerfile -t raft-actors-kv .
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/
 COPY examples/bin examples/kubernetes/kv-pod /opt/kv/examples/bin/

@@ -116,7 +116,7 @@
         <artifactId>kotlin-maven-plugin</artifactId>
         <version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <!-- Only for the test of CborCodec.evolving; CborCodec.forKotlin does not need it. -->
           <javaParameters>true</javaParameters>
           <args>

@@ -1,7 +1,7 @@
 # The image of the wallet. Build it with:
 #   mvn clean package
 #   docker build -t registry.example/wallet:1.0 .
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 # The node cannot write here, so it never keeps its data in the container. Its settings must name a volume.
 WORKDIR /app
 COPY jvm.options /app/
@@ -11,6 +11,7 @@ COPY target/lib /app/lib
 # A class archive shortens each start. It fits only this JVM and these jars, so it is made here.
 # Two nodes with temporary data run on loopback for that. If they fail, the image works without an archive.
 RUN java -XX:ArchiveClassesAtExit=/app/wallet.jsa -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xmx1g \
+  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
   -cp /app/lib/wallet.jar org.raftactors.examples.wallet.Training || rm -f /app/wallet.jsa
 # A new Docker volume at this path takes over its owner.
 RUN install -d -o 10001 -g 10001 /var/lib/raft

@@ -8,8 +8,7 @@
   <version>1</version>
 
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <raft.version>0.9.0-SNAPSHOT</raft.version>
   </properties>
@@ -47,12 +46,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.38</version>
+      <version>1.6.10</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-      <version>1.0.0</version>
+      <version>1.0.1</version>
     </dependency>
 
     <dependency>
@@ -70,7 +69,7 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -78,15 +77,10 @@
   <build>
     <finalName>wallet</finalName>
     <plugins>
-      <!-- Without this version, Maven 3.8 skips the tests and reports success. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
-      </plugin>
       <!-- These two put the service and its libraries into target/lib. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <outputDirectory>${project.build.directory}/lib</outputDirectory>
           <!-- The jar lists its libraries, because a class archive needs them in a fixed order. -->
@@ -100,7 +94,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>
@@ -130,6 +124,7 @@
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>
                 -XX:ArchiveClassesAtExit=target/wallet.jsa -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xmx1g
+                --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
                 -cp target/lib/wallet.jar org.raftactors.examples.wallet.Training
               </commandlineArgs>
               <outputFile>${project.build.directory}/training.log</outputFile>

@@ -45,16 +45,16 @@ file_link() {
   printf 'file://%s\n' "$1" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g'
 }
 
-# Sets $java to a Java of at least 17, and $java_build to its exact version.
+# Sets $java to a Java of at least 25, and $java_build to its exact version.
 find_java() {
   [ -z "$java_found" ] || return 0
   java="${JAVA_HOME:+$JAVA_HOME/bin/}java"
-  command -v "$java" >/dev/null || fail "there is no Java at '$java': install JDK 17 or set JAVA_HOME"
+  command -v "$java" >/dev/null || fail "there is no Java at '$java': install JDK 25 or set JAVA_HOME"
   local properties version
   properties="$("$java" -XshowSettings:properties -version 2>&1)" || true
   version="$(echo "$properties" | sed -n 's/^ *java\.specification\.version = //p')"
   java_build="$(echo "$properties" | sed -n 's/^ *java\.vm\.version = //p')"
-  [ "${version%%.*}" -ge 17 ] 2>/dev/null || fail "'$java' is Java ${version:-of an unknown version}, but 17 or later is needed"
+  [ "${version%%.*}" -ge 25 ] 2>/dev/null || fail "'$java' is Java ${version:-of an unknown version}, but 25 or later is needed"
   java_found=yes
 }
 
@@ -94,7 +94,7 @@ need_built() {
 }
 
 build() {
-  command -v mvn >/dev/null || fail "there is no Maven ('mvn') to build the project with: install Maven 3.8.6 or later"
+  command -v mvn >/dev/null || fail "there is no Maven ('mvn') to build the project with: install Maven 3.10 or later"
   echo "Building the project (about a minute, plus any downloads) ..." >&2
   (cd "$project" && mvn -q -B -Punchecked ${build_options[@]+"${build_options[@]}"} package) >&2 || fail "the build failed"
   touch "$target/built"

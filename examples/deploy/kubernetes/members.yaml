@@ -64,11 +64,12 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
-            # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
+            # The last two lines and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
                 -Dconfig.file=/etc/raft/settings/member.conf -XX:MaxRAMPercentage=50
                 -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=5
+                --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
             - {name: MALLOC_ARENA_MAX, value: "2"}
             # Yours: the name of the actor system.
             - {name: RAFT_SYSTEM, value: shop}

@@ -65,11 +65,12 @@ spec:
             # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
             # An image must not set -Xmx, which would override that share.
             # With less than two processors, add @/app/small-machine.options at the end.
-            # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
+            # The last two lines and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
                 -Dconfig.file=/etc/raft/settings/$(POD_NAME).conf -XX:MaxRAMPercentage=50
                 -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=5
+                --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
             - {name: MALLOC_ARENA_MAX, value: "2"}
             # RocksDB unpacks its library under a fixed name then, so killed containers leave no copies.
             - {name: ROCKSDB_SHAREDLIB_DIR, value: /tmp}

@@ -4,8 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>com.example</groupId><artifactId>outside</artifactId><version>1</version>
   <properties>
-    <maven.compiler.source>17</maven.compiler.source>
-    <maven.compiler.target>17</maven.compiler.target>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencyManagement>

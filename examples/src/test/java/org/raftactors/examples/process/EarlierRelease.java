@@ -20,7 +20,8 @@ import org.raftactors.fixtures.Installed;
 
 /**
  * The key-value node of an earlier release, with its own scripts, built from the history of this
- * repository against today's libraries. The jars are kept in {@code target}.
+ * repository against today's libraries, but with the RocksDB of the last release. The jars are kept
+ * in {@code target}.
  */
 enum EarlierRelease {
   /** Release 0.1.0. */
@@ -162,9 +163,11 @@ enum EarlierRelease {
   }
 
   private List<Path> libraries() throws IOException {
-    return files(root().resolveSibling("lib"), ".jar").stream()
-        .filter(jar -> !jar.getFileName().toString().startsWith("raft-"))
-        .toList();
+    Stream<Path> shared =
+        files(root().resolveSibling("lib"), ".jar").stream()
+            .filter(jar -> !jar.getFileName().toString().matches("(raft|rocksdbjni)-.*"));
+    List<Path> own = files(root().resolveSibling("lib-of-earlier-releases"), ".jar");
+    return Stream.concat(shared, own.stream()).toList();
   }
 
   private void unpack() throws IOException, InterruptedException {

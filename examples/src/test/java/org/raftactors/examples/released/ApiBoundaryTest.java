@@ -29,9 +29,6 @@ class ApiBoundaryTest {
   private static final Pattern TYPE_IN_TABLE =
       Pattern.compile("(?m)^\\| `(\\w+)` \\| `(org\\.raftactors[\\w.]*)` \\|");
 
-  private static final Pattern NESTED_IN_RECORD =
-      Pattern.compile("(?ms)^public record .*^  public (\\w+ )*(record|class|enum|interface) ");
-
   private static final List<Source> SOURCES = ApiList.sources();
   private static final List<Source> PUBLIC_TYPES = ApiList.publicTypes();
   private static final Set<String> API_PACKAGES = packagesOf(ApiList.types());
@@ -51,17 +48,6 @@ class ApiBoundaryTest {
         .extracting(Source::name)
         .filteredOn(name -> ApiList.contains(name) == InternalMarks.isOnType(name))
         .as("types that are neither or both; for each, " + REMEDY)
-        .isEmpty();
-  }
-
-  /** The Javadoc tool of JDK 17 crashes on such a type if it documents a part of the package. */
-  @Test
-  void internalRecords_haveNoPublicNestedTypes_inMixedPackages() {
-    assertThat(PUBLIC_TYPES)
-        .filteredOn(
-            type -> API_PACKAGES.contains(type.packageName()) && !ApiList.contains(type.name()))
-        .filteredOn(type -> NESTED_IN_RECORD.matcher(type.text()).find())
-        .as("internal records beside API types; make their public nested types top-level")
         .isEmpty();
   }
 

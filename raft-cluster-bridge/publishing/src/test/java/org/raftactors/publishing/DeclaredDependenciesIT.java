@@ -75,7 +75,7 @@ class DeclaredDependenciesIT {
     int status =
         ToolProvider.findFirst("jdeps")
             .orElseThrow()
-            .run(out, out, "-summary", "--multi-release", "17", "-cp", classPath, jar.toString());
+            .run(out, out, "-summary", "--multi-release", "25", "-cp", classPath, jar.toString());
     assertThat(status).as(output.toString()).isZero();
     return output
         .toString()

@@ -33,8 +33,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * <p>The test builds the first service and the actors from the text of {@code first-service.md} and
  * {@code actors.md}, and a service with Spring Boot from {@code spring.md}. It also runs {@code
  * raft-cluster-bridge/publishing/src/outside} with the lowest and the highest versions that the
- * root {@code pom.xml} names, and on JDK 25. It compares {@code src/ordinary} before and after the
- * starter is added.
+ * root {@code pom.xml} names. It compares {@code src/ordinary} before and after the starter is
+ * added.
  */
 @Tag("release")
 @Tag("publishing")
@@ -212,7 +212,7 @@ class OutsideApplicationIT {
   void application_runsAStateMachineButIsRefusedTheJournal_withTheLowestPekko() throws Exception {
     String classPath = build("-Ppekko-bom", "-Dpekko.version=" + LOWEST_PEKKO);
 
-    Programs.Result refused = run(Programs.JDK, classPath, "journal");
+    Programs.Result refused = run(classPath, "journal");
     assertThat(refused.status()).isOne();
     assertThat(refused.output())
         .contains(
@@ -223,7 +223,7 @@ class OutsideApplicationIT {
 
     // The journal's jar refuses this Pekko in every actor system.
     String withoutJournal = classPath.replaceFirst("[^:]*raft-cluster-persistence[^:]*:", "");
-    assertThat(run(Programs.JDK, withoutJournal, "machine").succeeded())
+    assertThat(run(withoutJournal, "machine").succeeded())
         .contains("Pekko " + LOWEST_PEKKO + " on", MACHINE_WORKED);
   }
 
@@ -233,20 +233,19 @@ class OutsideApplicationIT {
     String classPath = build("-Ppekko-bom", "-Dpekko.version=" + LOWEST_FOR_JOURNAL);
 
     assertThat(versions(classPath, JACKSON)).hasSize(1);
-    assertThat(run(Programs.JDK, classPath, "journal", "machine").succeeded())
+    assertThat(run(classPath, "journal", "machine").succeeded())
         .contains("Pekko " + LOWEST_FOR_JOURNAL + " on", JOURNAL_WORKED, MACHINE_WORKED);
     assertThat(application.resolve("data")).isNotEmptyDirectory();
   }
 
   @Test
-  void application_runs_withTheHighestPekkoAndJacksonOnJdk25() throws Exception {
-    Path jdk = Programs.jdk25();
+  void application_runs_withTheHighestPekkoAndJackson() throws Exception {
     String classPath = build("-Pjackson-bom,all-artifacts", "-Djackson.version=" + HIGHEST_JACKSON);
 
     assertThat(versions(classPath, "jackson-databind")).containsExactly(HIGHEST_JACKSON);
     assertThat(versions(classPath, "scala-library")).containsExactly(property("scala.version"));
-    assertThat(run(jdk, classPath, "journal", "machine").succeeded())
-        .contains("Pekko " + HIGHEST_PEKKO + " on JDK 25", JOURNAL_WORKED, MACHINE_WORKED)
+    assertThat(run(classPath, "journal", "machine").succeeded())
+        .contains("Pekko " + HIGHEST_PEKKO + " on", JOURNAL_WORKED, MACHINE_WORKED)
         .doesNotContain("is tested up to", "supports Jackson");
   }
 
@@ -363,8 +362,8 @@ class OutsideApplicationIT {
     return Programs.maven(application, all).succeeded();
   }
 
-  private Programs.Result run(Path jdk, String classPath, String... parts) throws Exception {
-    List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
+  private Programs.Result run(String classPath, String... parts) throws Exception {
+    List<String> command = new ArrayList<>(List.of(Programs.JDK.resolve("bin/java").toString()));
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"));
     command.add("-Djava.io.tmpdir=" + application);
     command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath));

@@ -9,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.raftactors.fixtures.Installed;
 
 /** Finds and runs the programs that the tests need. */
 final class Programs {
@@ -64,22 +61,5 @@ final class Programs {
     Map<String, String> environment =
         Map.of("JAVA_HOME", JDK.toString(), "MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
     return run(directory, environment, command);
-  }
-
-  /** Returns the JDK that {@code JAVA_25_HOME} names, or a JDK 25 beside the running JDK. */
-  static Path jdk25() throws IOException {
-    Optional<Path> found = Optional.ofNullable(System.getenv("JAVA_25_HOME")).map(Path::of);
-    if (found.isEmpty()) {
-      try (Stream<Path> homes = Files.list(JDK.resolve(".."))) {
-        for (Path home : homes.toList()) {
-          Path release = home.resolve("release");
-          if (Files.exists(release) && Files.readString(release).contains("JAVA_VERSION=\"25")) {
-            found = Optional.of(home);
-          }
-        }
-      }
-    }
-    Installed.require(found.isPresent(), "no JDK 25 was found: set JAVA_25_HOME");
-    return found.orElseThrow();
   }
 }

@@ -182,12 +182,12 @@ final class RecoveryPlanner {
     return survivors.stream().anyMatch(each -> each.node().equals(node.id().value()));
   }
 
-  /** Lists the clusters to be fenced: also those of plans that are given up for this one. */
   /** Returns the kind of the old cluster, which the recovered cluster keeps. */
   ClusterKind kind() {
     return ClusterKind.of(newest.cluster());
   }
 
+  /** Lists the clusters to be fenced: also those of plans that are given up for this one. */
   private List<String> superseded() {
     return Stream.concat(
             newest.lineage().stream(), survivors.stream().flatMap(each -> each.applied().stream()))

@@ -88,7 +88,7 @@ class CommandsPageTest {
       | `chaos-node`, `chaos-billing-node`, `chaos-journal-node`, `chaos-warehouse-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
 
       `wallet`, `billing`, `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
-      if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
+      if the build or Java 25 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
       """;
 

@@ -164,7 +164,7 @@ class LoopsTest {
         .atMost(CEILING)
         .until(
             () -> {
-              long now = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+              long now = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
               return used.getAndSet(now) == now;
             });
     assertThat(run(loops, 0)).succeedsWithin(CEILING).isSameAs(thread);

@@ -49,17 +49,8 @@ final class IdsCommand extends ClientCommand {
     return quotes || !isPlain ? ShellWord.of(id) : id;
   }
 
-  /** JDK 22 to 24 have a console even without a terminal, and a method that tells. */
-  @SuppressWarnings("SystemConsoleNull")
   private boolean isTerminal() {
     Console console = System.console();
-    try {
-      return tool.out() == System.out
-          && console != null
-          && (Runtime.version().feature() < 22
-              || (Boolean) Console.class.getMethod("isTerminal").invoke(console));
-    } catch (ReflectiveOperationException e) {
-      return false;
-    }
+    return tool.out() == System.out && console != null && console.isTerminal();
   }
 }

@@ -105,7 +105,7 @@ final class RocksLoad implements Database.Load {
       writer = null;
       if (full != null) {
         full.finish();
-        options.setMoveFiles(true).setWriteGlobalSeqno(false);
+        options.setMoveFiles(true);
         opening.run(ACTION, rocks -> rocks.ingestExternalFile(List.of(file.toString()), options));
         // The database has a link to the file, so the next file must not overwrite it.
         Files.deleteIfExists(file);

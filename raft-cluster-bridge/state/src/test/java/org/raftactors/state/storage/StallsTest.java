@@ -12,7 +12,7 @@ class StallsTest {
   void interruptedWriter_pausesWithoutSpinningAndKeepsItsInterrupt() {
     long pause = Duration.ofMillis(100).toNanos();
     var threads = ManagementFactory.getThreadMXBean();
-    long id = Thread.currentThread().getId();
+    long id = Thread.currentThread().threadId();
     long waitsBefore = threads.getThreadInfo(id).getWaitedCount();
     long began = System.nanoTime();
     Thread.currentThread().interrupt();
