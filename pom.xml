@@ -20,7 +20,7 @@
     <module>raft-actors</module>
     <module>raft-persistence-rocksdb</module>
     <module>raft-cluster-bridge</module>
-    <module>raft-cluster-bridge/state</module>
+    <module>raft-actors/state</module>
     <module>raft-cluster-bridge/simulation</module>
     <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
@@ -649,17 +649,13 @@
                  Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
             <sourceFileIncludes>
               <sourceFileInclude>org/raftactors/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/auth/Access.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/auth/BrowserGuard.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/auth/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/auth/TokenGuard.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/admin/cli/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/http/AdminRoutes.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/admin/http/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/admin/http/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/work/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/core/membership/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/http/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/inspect/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/journal/*.java</sourceFileInclude>
@@ -667,64 +663,25 @@
               <sourceFileInclude>org/raftactors/journal/query/scaladsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/metrics/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/persistence/rocksdb/journal/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/persistence/rocksdb/query/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/javadsl/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/persistence/rocksdb/query/scaladsl/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/persistence/rocksdb/snapshot/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/spring/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/security/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/snapshot/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/spring/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/spring/RaftHttp.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/spring/RaftSettings.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/spring/RaftTest.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/state/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/testkit/*.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/Fault.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/Feature.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/LoadGenerator.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/Operation.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/SimulationFailure.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/SimulationReport.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/testkit/StateMachineSimulation.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/fuzz/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/linearizability/*.java</sourceFileInclude>
-              <!-- Single types of packages that are otherwise internal. -->
-              <sourceFileInclude>org/raftactors/backup/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupArchive.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupContents.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupFile.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupLabel.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupLayout.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupName.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupRefusedException.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupSelection.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupSnapshots.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupSource.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupStore.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/BackupStream.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/PeriodicBackups.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/UnusableBackupException.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/CoreSettings.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/Role.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/SavedSnapshot.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/TransferOutcome.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/hosted/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/hosted/HostedEntry.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/hosted/Outcome.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/log/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/log/LogPosition.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/log/Payload.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/membership/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/core/membership/ReplicaId.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/Counter.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/Distribution.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/Histogram.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/JournalSample.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/Monitor.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/NodeEvent.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/ReplicaSample.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/StateSize.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/monitoring/StateStoreSample.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/security/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/security/RefusalReason.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/security/Security.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/security/SecurityStatus.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/snapshot/package-info.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/snapshot/LocalSnapshotStore.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/snapshot/SnapshotHeader.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/snapshot/SnapshotStore.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/snapshot/SnapshotStoreFactory.java</sourceFileInclude>
             </sourceFileIncludes>
           </configuration>
         </plugin>

@@ -127,7 +127,7 @@
               <includes>
                 <include>org/raftactors/fixtures/**</include>
                 <include>org/raftactors/planted/**</include>
-                <include>org/raftactors/security/TestCa*</include>
+                <include>org/raftactors/internal/support/security/TestCa*</include>
               </includes>
             </configuration>
           </execution>
@@ -149,11 +149,11 @@
   <profiles>
     <profile>
       <!-- Small mutations of the core, against its scripts and unit tests: mvn -pl raft-actors test-compile -Ppit
-           (with -Dpit.classes=org.raftactors.core.write.* for one package). The report is
+           (with -Dpit.classes=org.raftactors.internal.core.write.* for one package). The report is
            target/pit-reports/index.html. -->
       <id>pit</id>
       <properties>
-        <pit.classes>org.raftactors.core.*</pit.classes>
+        <pit.classes>org.raftactors.internal.core.*</pit.classes>
       </properties>
       <build>
         <plugins>
@@ -173,11 +173,11 @@
                 <param>${pit.classes}</param>
               </targetClasses>
               <targetTests>
-                <param>org.raftactors.core.*</param>
+                <param>org.raftactors.internal.core.*</param>
               </targetTests>
               <excludedTestClasses>
-                <param>org.raftactors.core.planted.*</param>
-                <param>org.raftactors.core.script.*Test</param>
+                <param>org.raftactors.internal.core.planted.*</param>
+                <param>org.raftactors.internal.core.script.*Test</param>
               </excludedTestClasses>
               <timeoutConstant>8000</timeoutConstant>
               <threads>2</threads>

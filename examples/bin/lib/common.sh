@@ -7,7 +7,7 @@ tools_bin="$project/examples/tools/bin"
 # The module with the programs, the modules that they are built from, and further options for Maven.
 own_module=examples
 target="$project/$own_module/target"
-modules=(raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/http raft-cluster-bridge/metrics raft-cluster-bridge/s3 raft-cluster-bridge/state examples examples/tools)
+modules=(raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-bridge/admin raft-cluster-bridge/http raft-cluster-bridge/metrics raft-cluster-bridge/s3 raft-actors/state examples examples/tools)
 build_options=()
 builder=kv-cluster # the script that builds them
 more_jars=

@@ -6,7 +6,7 @@
   </appender>
   <logger name="org.apache.pekko.stream" level="ERROR"/>
   <!-- The simulation of the lease fails thousands of renewals. -->
-  <logger name="org.raftactors.journal.lease.LeaseKeeper" level="ERROR"/>
+  <logger name="org.raftactors.journal.internal.lease.LeaseKeeper" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

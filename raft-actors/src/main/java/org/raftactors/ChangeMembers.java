@@ -2,8 +2,8 @@ package org.raftactors;
 
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Asks a leader to change the members of its partition. Repeat it until the answer is {@link

@@ -1,6 +1,6 @@
 package org.raftactors;
 
-import org.raftactors.codec.DefaultCodecs;
+import org.raftactors.internal.support.codec.DefaultCodecs;
 
 /**
  * Turns values into bytes and back. Encoding runs on the caller's thread, decoding on the state

@@ -3,8 +3,8 @@ package org.raftactors;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.cbor.CborTypeCheck;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.codec.cbor.CborTypeCheck;
 
 /**
  * The codecs of a state machine. They can also {@linkplain #withKeys(Function, Function) name the

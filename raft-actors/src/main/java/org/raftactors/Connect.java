@@ -5,7 +5,7 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Tells a replica where another one is. Needed where the others were not known yet when it was
- * created, and when one moved, unless a {@link ReplicaLookup} finds it.
+ * created, and when one moved.
  *
  * @param replica the other replica
  * @param ref its {@link RaftPartition}

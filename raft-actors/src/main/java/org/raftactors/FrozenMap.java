@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /**
  * A sorted map for a large state, which can be frozen for a {@link SnapshotView} without being

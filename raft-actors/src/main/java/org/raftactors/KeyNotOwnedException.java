@@ -17,7 +17,7 @@ import java.util.Objects;
  * depend only on the command, the state and {@link ApplyContext#owns}.
  *
  * <p>The message does not contain the key, because keys are the application's data. Rejections and
- * logs name the key by its position, see {@link KeySpace}.
+ * logs name the key by its position, as in a {@link KeyRange}.
  *
  * <p>For the same reason, a new version of a state machine must not refuse a command that the
  * running version applies. Let a new command select the check.

@@ -1,7 +1,9 @@
 package org.raftactors;
 
 import java.util.HexFormat;
-import org.raftactors.core.reshape.Span;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The keys whose positions lie between two bounds. Positions are hashes, so these keys are no
@@ -59,6 +61,7 @@ public record KeyRange(KeySpace space, long first, long last) {
    *
    * @param span from that entry
    */
+  @InternalApi
   public static KeyRange of(Span span) {
     return new KeyRange(new KeySpace(span.keySpace()), span.first(), span.last());
   }

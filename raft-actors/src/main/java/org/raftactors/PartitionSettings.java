@@ -3,10 +3,11 @@ package org.raftactors;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.SavedSnapshot;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.LogRetention;
 import org.raftactors.internal.support.settings.PartitionSection;
 import org.raftactors.internal.support.settings.SettingNames;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 
 /**
  * The settings of a partition, as they stand in {@code raft-actors.partition} and are documented
@@ -45,7 +46,7 @@ public record PartitionSettings(
     String stateMachineDispatcher,
     SnapshotSettings snapshots,
     long compareStateEvery,
-    SavedSnapshot.Retention logRetention,
+    LogRetention logRetention,
     int logReaders,
     boolean hostedEntries,
     long keptResultsBytes) {

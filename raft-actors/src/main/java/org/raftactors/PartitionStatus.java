@@ -2,7 +2,6 @@ package org.raftactors;
 
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

@@ -1,8 +1,9 @@
 package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Fence;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * Asks a partition to replicate and apply a command. Send it to the leader's {@link RaftPartition};
@@ -45,6 +46,7 @@ public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyT
    * @param resultEncoded true for the result as bytes
    * @param replyTo gets the answer
    */
+  @InternalApi
   public Propose(Payload command, boolean resultEncoded, ActorRef<?> replyTo) {
     this(command, resultEncoded, replyTo, Fence.UNFENCED);
   }

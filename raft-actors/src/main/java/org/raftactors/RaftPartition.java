@@ -16,13 +16,14 @@ import org.raftactors.internal.actor.PartitionParent;
 import org.raftactors.internal.actor.SharedSettings;
 import org.raftactors.internal.actor.StorageDiscard;
 import org.raftactors.internal.actor.UndeliveredRequests;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
 import org.raftactors.internal.support.pekko.Mailboxes;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
-import org.raftactors.snapshot.SnapshotLimits;
-import org.raftactors.snapshot.Snapshots;
 
 /**
  * One replica of a partition as an actor. Its reference stays the same when the replica crashes and
@@ -36,10 +37,9 @@ import org.raftactors.snapshot.Snapshots;
  *
  * <p>To run replicas without a node or a {@code RaftGroup}, give each replica an id that no other
  * replica of its partition has ever had, and the ids of the first voters. A replica gets the
- * references of the other replicas when it is created, from a later {@link Connect}, or from a
- * {@link ReplicaLookup}. {@code RocksDbLogs} supplies the settings and the {@link LogStore} for the
- * RocksDB plugin. Call {@link #refuseUndelivered} before the first replica starts. {@link Command}
- * lists the messages.
+ * references of the other replicas when it is created, or from a later {@link Connect}. {@code
+ * RocksDbLogs} supplies the settings and the {@link LogStore} for the RocksDB plugin. Call {@link
+ * #refuseUndelivered} before the first replica starts. {@link Command} lists the messages.
  *
  * <p>A replica runs on the dispatcher on which you spawn it, because all its messages arrive there.
  * If your application may block its default dispatcher, spawn the replica on {@code
@@ -57,18 +57,16 @@ import org.raftactors.snapshot.Snapshots;
  * RejectReason#NOT_LEADER}, and names the leader if it knows the leader. If it names none, wait for
  * the rejection's {@code retryAfter}, and ask again. A replica that is still reading its log
  * rejects proposals with {@link RejectReason#RESTORING}. Only a node and a group have a client for
- * sessions, request ids, tickets and timers. Other callers have to encode and retry a {@link
- * ProposeHosted} themselves.
+ * sessions, request ids, tickets and timers.
  */
 public final class RaftPartition {
 
   private RaftPartition() {}
 
   /**
-   * Message to a replica: {@link Propose}, {@link ProposeBatch}, {@link ProposeHosted}, {@link
-   * Read}, {@link Describe}, {@link TransferLeadership}, {@link ChangeMembers}, {@link Reshape},
-   * {@link TakeSnapshot}, {@link Connect}, or an internal one. Not meant to be implemented by
-   * applications.
+   * Message to a replica: {@link Propose}, {@link Read}, {@link Describe}, {@link
+   * TransferLeadership}, {@link ChangeMembers}, {@link TakeSnapshot}, {@link Connect}, or an
+   * internal one. Not meant to be implemented by applications.
    */
   public interface Command {}
 
@@ -111,6 +109,7 @@ public final class RaftPartition {
    * @param <R> results
    * @return the behavior, to be spawned under any name on any dispatcher
    */
+  @InternalApi
   public static <C, Q, R> Behavior<Command> create(
       PartitionSettings settings,
       ReplicaSpec spec,
@@ -171,15 +170,14 @@ public final class RaftPartition {
   /**
    * The same, and then calls {@link StateMachineFactory#discard} once the replica's last state
    * machine is closed. Do not use it while another replica of the partition needs that storage. A
-   * replica that is started after this call, with the same {@link ReplicaLookup#node()}, waits for
-   * the deletion.
+   * replica that is started after this call, on the same node, waits for the deletion.
    *
    * @param system actor system that the replica belongs to
    * @param settings of the partition
    * @param spec the replica, whose actor has stopped
    * @param logStore the storage behind the journal
    * @param factory deletes the state machine's own storage
-   * @param node as in the replica's {@link ReplicaLookup#node()}, which is empty by default
+   * @param node the id of the replica's node, or empty for a replica without a node
    * @return completed when its data is gone; fails if the application throws, or hangs for {@code
    *     apply-stall-timeout}. Retry after a failure or a crash
    */

@@ -1,8 +1,8 @@
 package org.raftactors;
 
 import java.util.Optional;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.core.reshape.Span;
 
 /**
  * A log entry at which keys leave a partition or come to it.

@@ -1,9 +1,10 @@
 package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Fence;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /**
  * Asks a partition's state machine. A linearizable read is served by the leader; a follower obtains
@@ -43,6 +44,7 @@ public record Read(
    * @param resultEncoded true for the answer as bytes
    * @param replyTo gets the answer
    */
+  @InternalApi
   public Read(Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo) {
     this(query, level, resultEncoded, replyTo, Fence.UNFENCED);
   }

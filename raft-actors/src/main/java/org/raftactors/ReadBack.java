@@ -2,13 +2,13 @@ package org.raftactors;
 
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.CborDepth;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.codec.bounded.LargeStack;
-import org.raftactors.codec.cbor.CborComparison;
-import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.CborDepth;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.codec.bounded.LargeStack;
+import org.raftactors.internal.support.codec.cbor.CborComparison;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * Encodes a command and checks that it can be decoded again, because an unreadable command in the

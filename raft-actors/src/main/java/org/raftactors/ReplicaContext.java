@@ -1,6 +1,9 @@
 package org.raftactors;
 
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.internal.commands.recording.ResultStore;
 import org.raftactors.internal.offline.replay.OfflineContext;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Tells a {@link StateMachineFactory} which replica it serves, and lets the storage of the state
@@ -24,6 +27,7 @@ public interface ReplicaContext {
    *
    * @return a key space of one partition if the replica knows no other, as with plain actors
    */
+  @InternalApi
   KeySpace keySpace();
 
   /**
@@ -45,6 +49,7 @@ public interface ReplicaContext {
    *
    * @param results used until the instance that is being created is closed
    */
+  @InternalApi
   default void keepResultsIn(ResultStore results) {}
 
   /**
@@ -54,6 +59,7 @@ public interface ReplicaContext {
    * @param keySpace gives keys their positions
    * @return a context whose {@link #restart} does nothing
    */
+  @InternalApi
   static ReplicaContext of(ReplicaSpec spec, KeySpace keySpace) {
     return new OfflineContext(spec, keySpace);
   }

@@ -1,8 +1,9 @@
 package org.raftactors;
 
 import java.util.List;
-import org.raftactors.core.log.LogPosition;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * The identity of a replica, and the initial members of its partition.
@@ -37,6 +38,7 @@ public record ReplicaSpec(
    * @param initialVoters the first configuration of the partition
    * @param beginning position that its log stands on
    */
+  @InternalApi
   public ReplicaSpec(
       String clusterId,
       PartitionId partition,
@@ -98,8 +100,7 @@ public record ReplicaSpec(
 
   /**
    * Names a replica of a partition that a split has made, at each of its starts. It knows no
-   * voters, so it cannot campaign before it has the state: from {@link ReplicaLookup#birth()}, or
-   * from a leader.
+   * voters, so it cannot campaign before it has the state: from its node, or from a leader.
    *
    * @param clusterId not empty and without a bar
    * @param partition the new partition

@@ -2,7 +2,6 @@ package org.raftactors;
 
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

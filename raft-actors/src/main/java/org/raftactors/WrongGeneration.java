@@ -6,7 +6,7 @@ package org.raftactors;
  * a change may still be undone, proposals are rejected as {@link RejectReason#UNAVAILABLE}.
  *
  * @param partition the partition that was asked
- * @param batch the id of a {@link ProposeBatch} or {@link ProposeHosted}, else 0
+ * @param batch the id of a client's batch of requests, else 0
  * @param requested the generation that the request named
  * @param generation the generation in force at the replica
  * @param sealed true if the partition serves nobody, since it is being merged or removed

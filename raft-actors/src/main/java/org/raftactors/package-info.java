@@ -10,9 +10,7 @@
  *
  * <p>{@link org.raftactors.RaftStreams} delivers the applied commands, {@link
  * org.raftactors.LeaderWork} runs an actor at a leader, and {@link org.raftactors.KeyRange} names
- * the keys that a split moves. Some types of other packages belong to the API, too, such as {@link
- * org.raftactors.core.Role}, {@link org.raftactors.core.membership.ReplicaId} and {@link
- * org.raftactors.monitoring.Monitor}.
+ * the keys that a split moves.
  *
  * <p>The Javadoc has every type of the API, and its overview names the types that most services
  * need. All other packages and types are marked {@code InternalApi}, and may change in any release.

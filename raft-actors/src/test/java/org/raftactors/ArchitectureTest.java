@@ -1,17 +1,20 @@
 package org.raftactors;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Layers;
 
 @ArchTag("long")
@@ -20,7 +23,7 @@ class ArchitectureTest {
 
   private static final String ACTOR = "org.raftactors.internal.actor";
   private static final String MACHINE = ACTOR + ".machine";
-  private static final String CORE = "org.raftactors.core..";
+  private static final String CORE = "org.raftactors.internal.core..";
   private static final String TESTKIT = "org.raftactors.testkit..";
 
   /** Annotations such as {@code InternalApi}, which are not loaded when the code runs. */
@@ -28,14 +31,12 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule thePackagesFormLayers =
-      new Layers("org.raftactors")
-          .add("core")
-          .add("internal.support", "codec", "monitoring", "security")
-          .add("internal.network")
-          .add("internal.commands", "backup", "snapshot")
-          .add("internal.actor")
-          .add("internal.offline", "inspect")
-          .rule("testkit");
+      new Layers("org.raftactors", "core", "support", "network", "commands", "actor", "offline")
+          .rule();
+
+  @ArchTest
+  static final ArchRule thePackagesHaveNoCycles =
+      slices().matching("org.raftactors.internal.(**)").should().beFreeOfCycles();
 
   /** No Pekko, no logger, no thread, no file: what is not listed here is not pure. */
   @ArchTest
@@ -46,20 +47,21 @@ class ArchitectureTest {
           .should()
           .onlyDependOnClassesThat(
               resideInAnyPackage(
-                  CORE,
-                  "java.lang",
-                  "java.lang.annotation",
-                  "java.lang.invoke", // what lambdas and records are compiled to
-                  "java.lang.runtime",
-                  "java.nio", // buffers only
-                  "java.nio.charset",
-                  "java.util",
-                  "java.util.function",
-                  "java.util.random",
-                  "java.util.stream",
-                  "java.util.zip",
-                  MARKS,
-                  "org.jspecify.annotations"));
+                      CORE,
+                      "java.lang",
+                      "java.lang.annotation",
+                      "java.lang.invoke", // what lambdas and records are compiled to
+                      "java.lang.runtime",
+                      "java.nio", // buffers only
+                      "java.nio.charset",
+                      "java.util",
+                      "java.util.function",
+                      "java.util.random",
+                      "java.util.stream",
+                      "java.util.zip",
+                      MARKS,
+                      "org.jspecify.annotations")
+                  .or(belongToAnyOf(ReplicaId.class, Role.class, TransferOutcome.class)));
 
   @ArchTest
   static final ArchRule theCoreHasNoClockAndNoThreadAndNoChance =
@@ -90,11 +92,15 @@ class ArchitectureTest {
               "org.raftactors",
               "org.raftactors.internal.actor..",
               "org.raftactors.internal.commands.apply..",
-              "org.raftactors.codec..",
+              "org.raftactors.internal.support.codec..",
               "org.raftactors.internal.network.link..",
               "org.raftactors.internal.support.loop..",
-              "org.raftactors.snapshot..",
-              "org.raftactors.backup..")
+              "org.raftactors.internal.commands.snapshot..",
+              "org.raftactors.internal.commands.backup..",
+              "org.raftactors.backup",
+              "org.raftactors.codec",
+              "org.raftactors.snapshot",
+              "org.raftactors.internal.support.requests")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -111,7 +117,8 @@ class ArchitectureTest {
           .resideInAPackage("org.raftactors.internal.commands.apply..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("org.raftactors.snapshot..");
+          .resideInAnyPackage(
+              "org.raftactors.internal.commands.snapshot..", "org.raftactors.snapshot");
 
   @ArchTest
   static final ArchRule theReplicaHasLayers =
@@ -176,7 +183,7 @@ class ArchitectureTest {
                   .and(not(resideInAPackage(CORE))))
           .should()
           .dependOnClassesThat()
-          .haveFullyQualifiedName("org.raftactors.core.RaftCore");
+          .haveFullyQualifiedName("org.raftactors.internal.core.RaftCore");
 
   /** Code that runs in production does not know that it is tested. */
   @ArchTest

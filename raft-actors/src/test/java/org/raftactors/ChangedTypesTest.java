@@ -51,7 +51,7 @@ import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.Replaying;
+import org.raftactors.internal.support.codec.bounded.Replaying;
 
 /** One class writes a value, and a changed class reads it as it was written, or refuses it. */
 @SuppressWarnings({"ArrayRecordComponent", "JavaUtilDate", "UnusedMethod", "UnusedVariable"})

@@ -40,9 +40,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.raftactors.codec.Replaying;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.cbor.CborExactReader;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.Replaying;
+import org.raftactors.internal.support.codec.cbor.CborExactReader;
 import org.slf4j.LoggerFactory;
 
 /** What the default codec keeps and refuses when the same class writes and reads. */

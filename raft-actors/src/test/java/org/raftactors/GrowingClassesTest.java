@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.Replaying;
+import org.raftactors.internal.support.codec.bounded.Replaying;
 
 /** Two builds of an application read each other's values, or refuse them. */
 @SuppressWarnings({"UnusedMethod", "UnusedVariable", "JavaUtilDate"}) // as users write them

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.raftactors.internal.support.util.KeySpace;
 
 class KeyRangeTest {
   private static final KeySpace SPACE = new KeySpace(3);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ClassForms.Form;
-import org.raftactors.codec.ValueCheck;
+import org.raftactors.internal.support.codec.ValueCheck;
 
 /**
  * Crosses the forms of a class with the types that the manual names, also within options and

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.ValueCheck;
+import org.raftactors.internal.support.codec.ValueCheck;
 import scala.Option;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;

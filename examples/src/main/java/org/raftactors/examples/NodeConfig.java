@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /**
  * The command line of a node as configuration. The rest comes from {@code application.conf} and the

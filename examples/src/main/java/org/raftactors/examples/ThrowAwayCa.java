@@ -38,7 +38,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.raftactors.security.NodeTls;
+import org.raftactors.internal.support.security.NodeTls;
 
 /** A CA for trials on one machine. Its key is never written, so it ends with the process. */
 public final class ThrowAwayCa {

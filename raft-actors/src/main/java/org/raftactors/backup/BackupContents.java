@@ -3,7 +3,9 @@ package org.raftactors.backup;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.commands.backup.BackupLabel;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * Contents of a backup that was read to its end and found good.

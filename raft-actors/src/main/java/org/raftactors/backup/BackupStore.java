@@ -5,8 +5,10 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.raftactors.internal.commands.backup.DirectoryStore;
+import org.raftactors.internal.commands.backup.StoreProvider;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.LogText;
 
 /**
  * A place for backups away from the cluster: a directory, or a bucket of an object store. Holds

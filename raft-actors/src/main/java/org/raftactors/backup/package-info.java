@@ -1,7 +1,4 @@
-/**
- * Backups: one file with a snapshot of each partition of a cluster. Written as a stream, verified,
- * and taken over by the replicas of a new cluster. Nothing in here holds a snapshot in memory.
- */
+/** The store for backups and for the log archive, and the description of a backup. */
 @NullMarked
 package org.raftactors.backup;
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.raftactors.internal.support.codec.MessageNames;
 import org.raftactors.internal.support.pekko.LazyMapperSerializer;
 
 /**

@@ -1,7 +1,6 @@
 /**
- * The bytes that leave a replica: what is said between nodes and what is written to the journal.
- * Everything here starts with a version and is checked before it becomes an object; nothing here
- * knows what the protocol does with it.
+ * Classes of the codecs that cannot move, because settings, logs or the messages of other nodes
+ * have their names.
  */
 @InternalApi
 @NullMarked

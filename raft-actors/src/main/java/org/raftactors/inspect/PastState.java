@@ -4,10 +4,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * The state of a partition as of an index. Answers queries, on one thread at a time, and takes no
@@ -39,6 +40,7 @@ public final class PastState<Q, R> implements Closeable {
   }
 
   /** {@return the last entry that it includes} */
+  @InternalApi
   public LogPosition position() {
     return position;
   }

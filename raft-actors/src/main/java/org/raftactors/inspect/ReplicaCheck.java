@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.snapshot.ReadOnlySnapshots;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 
 /**
  * One check of a replica: each snapshot is whole, each entry is there, a snapshot joins the log,

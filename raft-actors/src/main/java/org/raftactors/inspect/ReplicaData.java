@@ -12,24 +12,28 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.StoredJournal;
+import org.raftactors.internal.offline.inspect.StoredLog;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 import org.raftactors.internal.offline.replay.Replay;
 import org.raftactors.internal.offline.replay.ReplayException;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.Outvoted;
-import org.raftactors.snapshot.ReadOnlySnapshots;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -75,6 +79,7 @@ public final class ReplicaData {
    * @return the replica, also if it is damaged
    * @throws IOException if files cannot be read for another reason than damage
    */
+  @InternalApi
   public static ReplicaData read(ReplicaSpec spec, StoredJournal journal, Path snapshotDirectory)
       throws IOException {
     return new ReplicaData(
@@ -92,6 +97,7 @@ public final class ReplicaData {
    * @return the replica; a damaged one if that snapshot is gone
    * @throws IOException if its snapshots cannot be listed
    */
+  @InternalApi
   public static ReplicaData unstarted(
       ReplicaSpec spec, StoredJournal journal, Path snapshotDirectory) throws IOException {
     ReplicaData found = read(spec, journal, snapshotDirectory);
@@ -108,8 +114,8 @@ public final class ReplicaData {
    * org.raftactors.ApplyContext#owns} answers in {@link #asOf} as it did at the replica. The
    * replicas of a node's data know their keys already.
    *
-   * @param range gives what {@link org.raftactors.ReplicaLookup#initialRange} gave the replica; it
-   *     is called only if the state machine asks for a key
+   * @param range gives what {@link org.raftactors.internal.actor.lookup.ReplicaLookup#initialRange}
+   *     gave the replica; it is called only if the state machine asks for a key
    * @return the same data with that range
    */
   public ReplicaData withInitialRange(Supplier<Optional<KeyRange>> range) {
@@ -121,10 +127,11 @@ public final class ReplicaData {
    * {@link ReplicaContext#keySpace()} in {@link #asOf}. The replicas of a node's data know it
    * already.
    *
-   * @param space gives what {@link org.raftactors.ReplicaLookup#keySpace} gave the replica; it is
-   *     called only if the application asks for it
+   * @param space gives what {@link org.raftactors.internal.actor.lookup.ReplicaLookup#keySpace}
+   *     gave the replica; it is called only if the application asks for it
    * @return the same data with that key space
    */
+  @InternalApi
   public ReplicaData withKeySpace(Supplier<KeySpace> space) {
     return new ReplicaData(this, initialRange, space);
   }
@@ -153,6 +160,7 @@ public final class ReplicaData {
   }
 
   /** {@return damage that ended the reading of its journal; all figures are those before it} */
+  @InternalApi
   public Optional<Finding> damage() {
     return log.damage();
   }
@@ -178,16 +186,19 @@ public final class ReplicaData {
   }
 
   /** {@return the last configuration in its log, committed or not} */
+  @InternalApi
   public Configuration members() {
     return log.state().configurations().latest();
   }
 
   /** {@return the last entry that a snapshot has replaced} */
+  @InternalApi
   public LogPosition base() {
     return log.state().base().position();
   }
 
   /** {@return the end of its log} */
+  @InternalApi
   public LogPosition last() {
     return log.state().last();
   }
@@ -206,6 +217,7 @@ public final class ReplicaData {
   }
 
   /** {@return its snapshots, the newest first; only their beginnings and ends were checked} */
+  @InternalApi
   public List<SnapshotInfo> snapshots() {
     return snapshots;
   }
@@ -217,6 +229,7 @@ public final class ReplicaData {
    * @return true if it is undamaged
    * @throws IOException if its file cannot be read
    */
+  @InternalApi
   public boolean isIntact(SnapshotInfo snapshot) throws IOException {
     return files.isIntact(snapshot);
   }
@@ -228,6 +241,7 @@ public final class ReplicaData {
    * @return empty if no split or merge had changed it
    * @throws IOException if it cannot be read
    */
+  @InternalApi
   public Optional<Span> range(SnapshotInfo snapshot) throws IOException {
     return files.range(snapshot);
   }
@@ -250,6 +264,7 @@ public final class ReplicaData {
    * @param visitor gets each entry
    * @throws IOException if the log does not hold the range, or at the first damaged entry
    */
+  @InternalApi
   public void entries(long from, long to, Consumer<LogEntry> visitor) throws IOException {
     if (from <= base().index() || to > last().index()) {
       throw new UnreadableDataException(
@@ -270,6 +285,7 @@ public final class ReplicaData {
    * @return the findings; empty if all is well
    * @throws IOException if files cannot be read for another reason than damage
    */
+  @InternalApi
   public List<Finding> verify() throws IOException {
     return isRemoved() ? List.of() : new ReplicaCheck(this, files).run();
   }
@@ -405,6 +421,7 @@ public final class ReplicaData {
   }
 
   /** {@return its log in the terms of the protocol core} */
+  @InternalApi
   public StoredLog log() {
     return log;
   }

@@ -1,7 +1,4 @@
-/**
- * The data of a replica that does not run: its log and snapshots, checks of both, and its state as
- * of an index. Nothing in here writes, or needs an actor system.
- */
+/** The log of a stopped replica, and its state at an earlier index. */
 @NullMarked
 package org.raftactors.inspect;
 

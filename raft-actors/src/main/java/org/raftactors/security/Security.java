@@ -7,6 +7,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /**
  * Gives your HTTPS servers certificates that are read again when their files change, as those of

@@ -1,7 +1,4 @@
-/**
- * TLS between nodes, files that are read again when they change, and the record of refusals. {@link
- * org.raftactors.security.Security} is the entry.
- */
+/** Certificates for the HTTPS servers of an application. */
 @NullMarked
 package org.raftactors.security;
 

@@ -12,6 +12,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.internal.commands.snapshot.FileOperations;
+import org.raftactors.internal.commands.snapshot.RealFiles;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -67,7 +69,19 @@ public final class LocalSnapshotStore implements SnapshotStore {
     this.minFreeDisk = minFreeDisk;
   }
 
-  static LocalSnapshotStore open(
+  /**
+   * Opens the store of a replica.
+   *
+   * @param process supplies the numbers for the names of drafts
+   * @param root the directory of all snapshots
+   * @param spec the replica
+   * @param files the operations on files
+   * @param minFreeDisk the bytes that must stay free
+   * @return the store
+   * @throws IOException if its directory cannot be made
+   */
+  @InternalApi
+  public static LocalSnapshotStore open(
       ProcessEnvironment process,
       Path root,
       ReplicaSpec spec,
@@ -121,8 +135,18 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return new LocalSnapshotStore(process, directory, files, minFreeDisk);
   }
 
-  /** Touches no file: the directory may be missing. */
-  static LocalSnapshotStore at(
+  /**
+   * Touches no file: the directory may be missing.
+   *
+   * @param process supplies the numbers for the names of drafts
+   * @param root the directory of all snapshots
+   * @param spec the replica
+   * @param files the operations on files
+   * @param minFreeDisk the bytes that must stay free
+   * @return the store
+   */
+  @InternalApi
+  public static LocalSnapshotStore at(
       ProcessEnvironment process,
       Path root,
       ReplicaSpec spec,
@@ -135,8 +159,14 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return new LocalSnapshotStore(process, directory, files, minFreeDisk);
   }
 
-  /** Any text as the name of a directory that leads nowhere else; different texts differ. */
-  static String directoryName(String text) {
+  /**
+   * Makes the name of a directory that leads nowhere else.
+   *
+   * @param text any text
+   * @return a name that differs for different texts
+   */
+  @InternalApi
+  public static String directoryName(String text) {
     StringBuilder name = new StringBuilder("c-");
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
       boolean plain = (b >= 'a' && b <= 'z') || (b >= '0' && b <= '9') || b == '-';
@@ -173,11 +203,20 @@ public final class LocalSnapshotStore implements SnapshotStore {
     return mayLackDirectory && Files.notExists(directory) ? List.of() : files.list(directory);
   }
 
-  Path directory() {
+  /** {@return the directory of the replica} */
+  @InternalApi
+  public Path directory() {
     return directory;
   }
 
-  Path snapshot(String name) {
+  /**
+   * Finds the file of a snapshot.
+   *
+   * @param name of the snapshot
+   * @return the file, which may be missing
+   */
+  @InternalApi
+  public Path snapshot(String name) {
     return directory.resolve(checked(name) + SNAPSHOT);
   }
 
@@ -243,8 +282,13 @@ public final class LocalSnapshotStore implements SnapshotStore {
     }
   }
 
-  /** Makes the deletions so far durable, and fails if somebody has set a snapshot aside here. */
-  void confirmDeletions() throws IOException {
+  /**
+   * Makes the deletions so far durable.
+   *
+   * @throws IOException also if somebody has set a snapshot aside here
+   */
+  @InternalApi
+  public void confirmDeletions() throws IOException {
     files.syncDirectory(directory);
     for (String file : list()) {
       if (file.contains(SNAPSHOT + ".")) {
@@ -253,8 +297,13 @@ public final class LocalSnapshotStore implements SnapshotStore {
     }
   }
 
-  /** Durably removes the directories of the replica and its partition, if they are empty. */
-  void deleteDirectories() throws IOException {
+  /**
+   * Durably removes the directories of the replica and its partition, if they are empty.
+   *
+   * @throws IOException if the disk fails
+   */
+  @InternalApi
+  public void deleteDirectories() throws IOException {
     if (mayLackDirectory && Files.notExists(directory)) {
       return;
     }

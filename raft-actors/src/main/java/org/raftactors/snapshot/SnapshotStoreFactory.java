@@ -20,7 +20,7 @@ public interface SnapshotStoreFactory {
    * replica has its store open, others may be opened beside it that only read snapshots.
    *
    * @param system actor system with further configuration
-   * @param settings of the partition, with {@link org.raftactors.SnapshotSettings#directory()}
+   * @param settings of the partition, with its directory for snapshots
    * @param spec the replica; stores of different replicas share nothing
    * @return the store, which belongs to the caller
    * @throws IOException if it cannot be opened

@@ -20,8 +20,8 @@ public enum Fault {
    */
   PAUSES,
   /**
-   * A write fails, and what it wrote is there or not; so does a read now and then. A {@link
-   * SimulatedStorage} fails, too.
+   * A write fails, and what it wrote is there or not; so does a read now and then. The storage of a
+   * {@code DiskMachine}'s rows fails, too.
    */
   FAILING_DISKS,
   /** A disk answers nothing for a while. */

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
@@ -21,6 +22,7 @@ import org.raftactors.snapshot.SnapshotStoreFactory;
  * "org.raftactors.testkit.InMemorySnapshots"}. What a replica kept is there for its next
  * incarnation for as long as the actor system lives.
  */
+@InternalApi
 public final class InMemorySnapshots implements SnapshotStoreFactory {
 
   private static final Map<Object, Map<String, Store>> STORES =

@@ -2,7 +2,7 @@ package org.raftactors.testkit;
 
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.testkit.actors.Races;
+import org.raftactors.testkit.internal.actors.Races;
 
 /**
  * A check that a simulation violated, in the smallest run that was found to violate it. Its message

@@ -2,7 +2,7 @@ package org.raftactors.testkit;
 
 import java.time.Duration;
 import java.util.List;
-import org.raftactors.testkit.actors.Run;
+import org.raftactors.testkit.internal.actors.Run;
 
 /**
  * Counters of a simulation that violated nothing. A test can check them to make sure that something

@@ -7,14 +7,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
-import org.raftactors.testkit.actors.OfflineStorage;
-import org.raftactors.testkit.actors.Plan;
-import org.raftactors.testkit.actors.Races;
-import org.raftactors.testkit.actors.Run;
-import org.raftactors.testkit.actors.SimulatedSystem;
+import org.raftactors.testkit.internal.actors.OfflineStorage;
+import org.raftactors.testkit.internal.actors.Plan;
+import org.raftactors.testkit.internal.actors.Races;
+import org.raftactors.testkit.internal.actors.Run;
+import org.raftactors.testkit.internal.actors.SimulatedStorage;
+import org.raftactors.testkit.internal.actors.SimulatedSystem;
 import org.raftactors.testkit.linearizability.SequentialModel;
 
 /**
@@ -159,6 +161,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
    * @param <R> results
    * @return a simulation to be refined and run
    */
+  @InternalApi
   public static <C, Q, R> StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> withNodeStorage(
       Codecs<C, Q, R> codecs,
       LongFunction<? extends SimulatedStorage<C, Q, R>> storages,

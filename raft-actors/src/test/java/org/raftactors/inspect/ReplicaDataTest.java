@@ -21,7 +21,6 @@ import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
@@ -29,23 +28,26 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.codec.StoredEvents;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.StoredSnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.StoredSnapshots;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.StoredJournal;
+import org.raftactors.internal.support.codec.StoredEvents;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Journals that are written by hand: replaced entries, gaps, snapshots that do not fit. */
 class ReplicaDataTest {
@@ -360,7 +362,7 @@ class ReplicaDataTest {
   @Test
   void state_leavesOutTheRestOfARefusedEntry() throws IOException {
     Body body = Body.listOf(List.of(Command.of(new byte[] {'!'}), Command.of(new byte[] {'e'})));
-    Payload batch = Payload.of(new HostedEntry.Plain(5, body).encode());
+    Payload batch = Payload.of(new ExactlyOnceEntry.Plain(5, body).encode());
     add(
         new Written(
             new HardState(2, SELF),
@@ -376,7 +378,8 @@ class ReplicaDataTest {
   @Test
   void state_hasARequestOnce_whenItsCopiesAreInTheLog() throws IOException {
     Body body = Body.listOf(List.of(Command.of(new byte[] {'e'}), Command.of(new byte[] {'f'})));
-    Payload request = Payload.of(new HostedEntry.Once(5, new Id(1, 2), 3, 60_000, body).encode());
+    Payload request =
+        Payload.of(new ExactlyOnceEntry.Once(5, new Id(1, 2), 3, 60_000, body).encode());
     List<LogEntry> copies =
         List.of(
             new LogEntry(5, 2, 5000, EntryKind.HOSTED, request),

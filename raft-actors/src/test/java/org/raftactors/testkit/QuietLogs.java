@@ -16,7 +16,7 @@ public final class QuietLogs implements BeforeAllCallback, AfterAllCallback {
       List.of(
           "org.raftactors.actor",
           "org.raftactors.internal.actor",
-          "org.raftactors.snapshot",
+          "org.raftactors.internal.commands.snapshot",
           "org.apache.pekko.persistence.typed");
 
   @Override

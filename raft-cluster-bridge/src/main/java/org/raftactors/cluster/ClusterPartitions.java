@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.KeySpace;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.placement.Intent;
 import org.raftactors.cluster.internal.map.placement.Outlook;
@@ -24,9 +24,11 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.operations.moves.ReportPolls;
 import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
 import org.raftactors.cluster.internal.operations.partitions.MoveCancellation;
+import org.raftactors.cluster.internal.operations.partitions.PartitionEvent;
 import org.raftactors.cluster.internal.operations.partitions.PartitionFeed;
 import org.raftactors.cluster.internal.operations.partitions.PartitionRequest;
 import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
+import org.raftactors.cluster.internal.operations.partitions.Placement;
 import org.raftactors.cluster.internal.operations.partitions.PlanViews;
 import org.raftactors.cluster.internal.operations.partitions.PlanWatch;
 import org.raftactors.cluster.internal.operations.partitions.Preflight;
@@ -40,6 +42,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The partitions of the cluster, and requests to change them, which any node takes. Obtained from
@@ -430,7 +433,10 @@ public final class ClusterPartitions {
    * Tells which replicas are to move, and why. Changes nothing.
    *
    * @return fails as {@link #latest} does
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Placement> placement() {
     return latestMap()
         .thenCompose(confirmed -> reports.refresh())
@@ -500,6 +506,7 @@ public final class ClusterPartitions {
    * @param listener an exception of it is logged, and the events go on
    * @return ends the events before the node does
    */
+  @InternalApi
   public Subscription subscribe(Executor executor, Consumer<PartitionEvent> listener) {
     PartitionFeed feed = new PartitionFeed(process, executor, listener);
     feed.begin(state, this::latestMap, maps);

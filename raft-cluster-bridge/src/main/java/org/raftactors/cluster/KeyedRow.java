@@ -1,9 +1,9 @@
 package org.raftactors.cluster;
 
 import org.raftactors.Codec;
-import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.internal.commands.post.RowPage;
-import org.raftactors.internal.commands.post.Wtf8;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.util.Wtf8;
 
 /**
  * A row of a {@code DiskMachine} with its key, from {@link RaftClient#rows} or {@link

@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
-import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.operations.moves.NodePlacement;
@@ -25,11 +24,12 @@ import org.raftactors.cluster.internal.operations.status.SharedFailures;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.formation.Membership;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
-import org.raftactors.snapshot.TimerLimit;
 
 /** Carries out the requests of {@link RaftNode} that concern only the replicas on this node. */
 record LocalReplicas(

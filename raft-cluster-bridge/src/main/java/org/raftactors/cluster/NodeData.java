@@ -12,8 +12,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ApplicationPart;
@@ -23,11 +23,12 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.inspect.UnreadableDataException;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The data of a stopped node, to verify it, to inspect it, and to open a partition as of an index.
@@ -264,6 +265,7 @@ public final class NodeData implements AutoCloseable {
   }
 
   /** {@return the findings of the opening; with damage among them, the logs may end too early} */
+  @InternalApi
   public List<Finding> problems() {
     return files.problems();
   }
@@ -280,6 +282,7 @@ public final class NodeData implements AutoCloseable {
    * @return the findings; the data is sound if none of them is damage
    * @throws IOException if files cannot be read for another reason than damage
    */
+  @InternalApi
   public List<Finding> verify() throws IOException {
     return files.verify();
   }

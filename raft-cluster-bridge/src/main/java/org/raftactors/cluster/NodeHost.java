@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.ClientHost;
@@ -18,6 +17,7 @@ import org.raftactors.cluster.internal.runtime.state.ApplicationCheck;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A node as the host of clients and streams. Thread-safe. */
 final class NodeHost implements ClientHost {

@@ -1,7 +1,9 @@
 package org.raftactors.cluster;
 
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.internal.map.system.JoinRefusal;
 
 /**
  * A node cannot start, because a setting is wrong, its store cannot be opened, or its data differs
@@ -57,6 +59,7 @@ public final class NodeStartException extends RuntimeException {
    * {@return the reason why a cluster has not taken the node in; empty if the start failed for
    * another one}
    */
+  @InternalApi
   public Optional<JoinRefusal> joinRefusal() {
     return Optional.ofNullable(joinRefusal);
   }

@@ -11,12 +11,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.internal.client.ApplicationRoutes;
+import org.raftactors.cluster.internal.client.BackgroundRequest;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
 import org.raftactors.cluster.internal.client.RequestKeys;
@@ -26,9 +26,10 @@ import org.raftactors.cluster.internal.client.projection.ClientLogs;
 import org.raftactors.cluster.internal.client.waiting.Question;
 import org.raftactors.cluster.internal.client.waiting.WaitingReads;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.tracing.Tracing;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Sends reads, and the proposals that need no session or id, and decodes their results. Arguments

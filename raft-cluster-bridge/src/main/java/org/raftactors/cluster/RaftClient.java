@@ -24,7 +24,7 @@ import org.raftactors.cluster.internal.client.ClientHost;
 import org.raftactors.cluster.internal.client.LevelRequest;
 import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.internal.client.projection.RowPages;
-import org.raftactors.codec.ValueCheck;
+import org.raftactors.internal.support.codec.ValueCheck;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,
@@ -109,7 +109,7 @@ public final class RaftClient<C, Q, R> {
   private final ClientHost host;
   private final ActorSystem<?> system;
   private final PlainRequests<C, Q, R> plain;
-  private final HostedRequests<C, R> hosted;
+  private final ExactlyOnceRequests<C, R> hosted;
   private final boolean typed;
 
   RaftClient(ClientHost host, ClientEngine engine, RaftApplication<C, Q, R> application) {
@@ -121,14 +121,14 @@ public final class RaftClient<C, Q, R> {
     this.host = host;
     this.system = engine.system();
     this.plain = new PlainRequests<>(host, engine, codecs, check);
-    this.hosted = new HostedRequests<>(engine, host, codecs, check);
+    this.hosted = new ExactlyOnceRequests<>(engine, host, codecs, check);
     this.typed = false;
   }
 
   private RaftClient(
       RaftClient<C, Q, R> other,
       PlainRequests<C, Q, R> plain,
-      HostedRequests<C, R> hosted,
+      ExactlyOnceRequests<C, R> hosted,
       boolean typed) {
     this.host = other.host;
     this.system = other.system;
@@ -674,7 +674,7 @@ public final class RaftClient<C, Q, R> {
     return plain;
   }
 
-  HostedRequests<C, R> hosted() {
+  ExactlyOnceRequests<C, R> hosted() {
     return hosted;
   }
 

@@ -29,16 +29,21 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.internal.operations.moves.NodePlacement;
 import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
+import org.raftactors.cluster.internal.operations.partitions.ClusterData;
 import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
+import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
 import org.raftactors.cluster.internal.operations.status.ClusterReports;
+import org.raftactors.cluster.internal.operations.status.NodeProgress;
 import org.raftactors.cluster.internal.operations.status.ProgressWatch;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.internal.runtime.explain.Overview;
 import org.raftactors.cluster.internal.runtime.post.KeyHistory;
 import org.raftactors.cluster.internal.runtime.post.NodePost;
+import org.raftactors.cluster.internal.runtime.post.StalledPairPage;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -111,6 +116,7 @@ public final class RaftCluster {
    * @return fails if a partition does not answer
    * @throws IllegalArgumentException if an argument is not as described
    */
+  @InternalApi
   public CompletionStage<StalledPairPage> pageOfStalledPairs(String page, int limit) {
     return post.audit().page(page, limit);
   }
@@ -301,7 +307,9 @@ public final class RaftCluster {
    * @param key any key
    * @param in a named partition, or a partition of a named application
    * @param page the token of the page; empty for the first page
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
   @InternalApi
   public CompletionStage<ReadResult.Answered<List<Letter>>> rows(
       String key, Optional<PartitionId> in, String page) {
@@ -363,7 +371,10 @@ public final class RaftCluster {
    * and no majority, works while this node waits for its start, and changes nothing.
    *
    * @return within about six seconds, from the nodes that have answered by then
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Explanation> explain() {
     return overview(Optional.empty()).thenApply(Overview::explanation);
   }
@@ -373,7 +384,10 @@ public final class RaftCluster {
    *
    * @param partition any partition; 0 is the system partition
    * @return fails with an {@link IllegalArgumentException} if this node knows no such partition
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Explanation> explain(PartitionId partition) {
     return state.map().partition(partition) == null
         ? absent(partition)
@@ -445,6 +459,7 @@ public final class RaftCluster {
    * @return the findings; fails with an {@link IllegalArgumentException} if a node is unknown, and
    *     with an {@link IllegalStateException} while this node does not run its replicas
    */
+  @InternalApi
   public CompletionStage<ClusterReadiness> readiness(Set<NodeId> without) {
     return reports.readiness(without);
   }
@@ -513,6 +528,7 @@ public final class RaftCluster {
   }
 
   /** {@return the data that the application keeps in the system partition} */
+  @InternalApi
   public ClusterData data() {
     return new ClusterData(changes);
   }
@@ -523,7 +539,10 @@ public final class RaftCluster {
    * @param stages gets each change, in order; must not block
    * @return completes when the node is {@linkplain RaftNode#ready ready}, with all that it was
    *     given; fails if it is refused or stops. Cancelling it ends only the reports
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Done> whenJoined(Consumer<NodeProgress> stages) {
     return new ProgressWatch(process, state, state.presence().self(), stages).joined(ready);
   }
@@ -534,7 +553,10 @@ public final class RaftCluster {
    * @param node the one that leaves
    * @param stages gets each change, in order; must not block
    * @return completes when the node is gone; fails if it stays, or this node stops before
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Done> whenLeft(NodeId node, Consumer<NodeProgress> stages) {
     return new ProgressWatch(process, state, node, stages).left();
   }
@@ -546,7 +568,10 @@ public final class RaftCluster {
    * @param stages gets each change, in order; must not block
    * @return completes when others lead all of its partitions; fails if it is undrained, or this
    *     node stops before
+   * @hidden
    */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
+  @InternalApi
   public CompletionStage<Done> whenDrained(NodeId node, Consumer<NodeProgress> stages) {
     return new ProgressWatch(process, state, node, stages).drained(reports);
   }

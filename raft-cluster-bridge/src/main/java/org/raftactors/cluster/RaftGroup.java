@@ -20,7 +20,7 @@ import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /**
  * One partition whose replicas the application spawns as ordinary actors, without a {@link

@@ -17,15 +17,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.Alarms;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.SnapshotResult;
-import org.raftactors.StartProgress;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
@@ -36,6 +33,7 @@ import org.raftactors.cluster.internal.operations.purge.NodePurge;
 import org.raftactors.cluster.internal.operations.status.ClusterReports;
 import org.raftactors.cluster.internal.operations.status.ReplicaStatuses;
 import org.raftactors.cluster.internal.operations.status.SharedFailures;
+import org.raftactors.cluster.internal.operations.status.StorageStatus;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeApplications;
 import org.raftactors.cluster.internal.runtime.state.NodeRoutes;
@@ -50,10 +48,12 @@ import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.cluster.internal.support.storage.DoubtfulSettings;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.actor.shared.Alarms;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.BackgroundWork;
-import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
 /**
@@ -414,7 +414,7 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * The partition of a key, by its place in the {@link KeySpace}. Splits and merges change it.
+   * The partition of a key, by the hash of the key. Splits and merges change it.
    *
    * @param key any text
    * @return one of {@link #partitionIds()}
@@ -477,8 +477,9 @@ public final class RaftNode implements Extension {
    * none, another node lends one, which needs room on the disk of this one meanwhile.
    *
    * <p>The backup is made while the stream is read; no more than a buffer of it is in memory. Write
-   * it to a file with {@link org.raftactors.backup.BackupFile#write}, here or at the other end of a
-   * connection, which checks it; {@link Restore} makes a new cluster begin with it.
+   * it to a file with {@link org.raftactors.internal.commands.backup.BackupFile#write}, here or at
+   * the other end of a connection, which checks it; {@link Restore} makes a new cluster begin with
+   * it.
    *
    * <p>A backup contains neither settings nor node ids. It also does not contain the application's
    * own persistent actors that use the node's store. To save those, copy the directory of a stopped
@@ -515,6 +516,7 @@ public final class RaftNode implements Extension {
    *
    * @return empty before the node has begun to start
    */
+  @InternalApi
   public Optional<StorageStatus> storage() {
     return Optional.ofNullable(lifecycle.store()).map(StorageStatus::of);
   }
@@ -582,6 +584,7 @@ public final class RaftNode implements Extension {
    *
    * @return of those that start now, or of the last that did
    */
+  @InternalApi
   public StartProgress starts() {
     return StartProgress.of(system);
   }
@@ -591,6 +594,7 @@ public final class RaftNode implements Extension {
    *
    * @return all zeros, or something wants a person
    */
+  @InternalApi
   public Alarms alarms() {
     return Alarms.of(system);
   }

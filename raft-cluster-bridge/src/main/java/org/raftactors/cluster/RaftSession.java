@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.internal.client.RequestKeys;
-import org.raftactors.cluster.internal.client.once.HostedSender;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 
 /**
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.
@@ -36,12 +36,12 @@ import org.raftactors.cluster.internal.client.once.HostedSender;
  * @param <R> results
  */
 public final class RaftSession<C, R> implements AutoCloseable {
-  private final HostedRequests<C, R> hosted;
+  private final ExactlyOnceRequests<C, R> hosted;
   private final RequestKeys<C, ?> keyOf;
-  private final HostedSender sender;
+  private final ExactlyOnceSender sender;
   private volatile boolean closed;
 
-  RaftSession(HostedRequests<C, R> hosted, RequestKeys<C, ?> keyOf, HostedSender sender) {
+  RaftSession(ExactlyOnceRequests<C, R> hosted, RequestKeys<C, ?> keyOf, ExactlyOnceSender sender) {
     this.keyOf = keyOf;
     this.hosted = hosted;
     this.sender = sender;
@@ -131,7 +131,7 @@ public final class RaftSession<C, R> implements AutoCloseable {
     sender.close();
   }
 
-  private HostedSender open() {
+  private ExactlyOnceSender open() {
     if (closed) {
       throw new IllegalStateException("the session is closed");
     }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.tracing.SpanEnds;
 import org.raftactors.internal.support.tracing.Tracer;

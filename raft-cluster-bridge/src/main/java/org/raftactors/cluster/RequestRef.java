@@ -17,12 +17,12 @@ import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.internal.client.ClientCounters;
 import org.raftactors.cluster.internal.client.RequestKeys;
-import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.internal.support.pekko.Internals;
 import org.raftactors.codec.CodecException;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -8,10 +8,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
+import org.raftactors.cluster.internal.operations.backup.RestoreRefusedException;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.RestoreArea;
 import org.raftactors.cluster.internal.support.storage.RestoreMark;
+import org.raftactors.internal.commands.backup.BackupFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +61,8 @@ public final class Restore {
    * @param storeDirectory value of {@code raft-actors.persistence.rocksdb.store.directory} for the
    *     node; must hold no data of a node, and need not exist
    * @return the contents of the backup
-   * @throws org.raftactors.backup.UnusableBackupException naming the part, the byte and the rule,
-   *     if the backup is damaged: only the mark was written then
+   * @throws org.raftactors.internal.commands.backup.UnusableBackupException naming the part, the
+   *     byte and the rule, if the backup is damaged: only the mark was written then
    * @throws RestoreRefusedException naming the directory and the rule, if there is data already:
    *     that data is unchanged then
    * @throws IOException if something cannot be read or written

@@ -14,16 +14,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupLabel;
-import org.raftactors.backup.BackupName;
-import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.internal.operations.backup.StandbyDirectory;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.RestoreMark;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupLabel;
+import org.raftactors.internal.commands.backup.BackupName;
+import org.raftactors.internal.commands.backup.BackupRefusedException;
+import org.raftactors.internal.commands.backup.UnusableBackupException;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**

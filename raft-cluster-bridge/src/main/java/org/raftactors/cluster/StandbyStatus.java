@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.backup.BackupLabel;
+import org.raftactors.internal.commands.backup.BackupLabel;
 
 /**
  * The readiness of a {@link Standby}.

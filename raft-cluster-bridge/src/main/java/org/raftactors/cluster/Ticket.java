@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.raftactors.core.hosted.HybridClock;
+import org.raftactors.internal.core.once.HybridClock;
 
 /**
  * A prepared command, which any node can commit or roll back. Tickets are ordered by their stamps:

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.hosted.Id;
+import org.raftactors.internal.core.once.Id;
 
 /**
  * One HTTP request, as any server passes it to {@link WebCallers}. A retry is recognized by its

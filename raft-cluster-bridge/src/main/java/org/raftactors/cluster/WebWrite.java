@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
-import static org.raftactors.core.hosted.Outcome.Kind.DONE;
-import static org.raftactors.core.hosted.Outcome.Kind.MISMATCH;
+import static org.raftactors.internal.core.once.Outcome.Kind.DONE;
+import static org.raftactors.internal.core.once.Outcome.Kind.MISMATCH;
 
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
-import org.raftactors.core.hosted.Fingerprints;
-import org.raftactors.core.hosted.Outcome;
+import org.raftactors.internal.core.once.Fingerprints;
+import org.raftactors.internal.core.once.Outcome;
 
 /**
  * One attempt to apply a command once for a caller's {@link IdempotencyKey}. All ids and

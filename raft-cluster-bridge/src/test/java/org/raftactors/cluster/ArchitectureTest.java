@@ -15,17 +15,25 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.fixtures.Layers;
+import org.raftactors.internal.actor.lookup.DeferredStart;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.machine.StartProgress;
 import org.raftactors.internal.actor.machine.Timeless;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.internal.actor.shared.Alarms;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
+import org.raftactors.persistence.rocksdb.internal.WriteTimes;
 import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 @ArchTag("long")
 @AnalyzeClasses(
@@ -43,14 +51,9 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule thePackagesFormLayers =
-      new Layers("org.raftactors.cluster")
-          .add("internal.support", "dispatcher", "pekko")
-          .add("internal.map")
-          .add("internal.client")
-          .add("internal.runtime")
-          .add("internal.operations", "recovery")
-          .add("node")
-          .rule("work");
+      new Layers(
+              "org.raftactors.cluster", "support", "map", "client", "runtime", "operations", "node")
+          .rule();
 
   @ArchTest
   static final ArchRule onlyPublicPartsOfTheOtherModulesAreUsed =
@@ -59,16 +62,27 @@ class ArchitectureTest {
           .dependOnClassesThat(
               JavaClass.Predicates.resideInAnyPackage(
                       "org.raftactors.internal.actor..",
-                      "org.raftactors.codec..",
+                      "org.raftactors.internal.support.codec..",
                       "org.raftactors.internal.network.link..",
                       "org.raftactors.persistence.rocksdb.internal..",
                       "org.rocksdb..")
-                  // Clients share the check of values with leaders. Nodes know the store's files,
+                  // Clients share the check of values with leaders. Nodes answer their replicas'
+                  // lookups, report their starts and alarms, know the store's files, hints and
+                  // figures,
                   // compare their applications' codecs, and mark the map's state machine as
                   // timeless.
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
+                              Alarms.class,
+                              StartProgress.class,
+                              DeferredStart.class,
+                              ReplicaLookup.class,
+                              ReadOnlyStore.class,
+                              RocksDbWriteHints.class,
+                              RocksDbCounters.class,
+                              WriteTimes.class,
+                              JournalDamage.class,
                               OwnFiles.class,
                               FileProblem.class,
                               Timeless.class,
@@ -106,9 +120,9 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "org.raftactors.core.message..",
-              "org.raftactors.core.write..",
-              "org.raftactors.core.replication..");
+              "org.raftactors.internal.core.message..",
+              "org.raftactors.internal.core.write..",
+              "org.raftactors.internal.core.replication..");
 
   @ArchTest
   static final ArchRule decisionsArePure =
@@ -130,7 +144,7 @@ class ArchitectureTest {
           .resideOutsideOfPackages(
               "org.raftactors.cluster",
               "org.raftactors.cluster.internal.support.formation..",
-              "org.raftactors.cluster.node..")
+              "org.raftactors.cluster.internal.node..")
           .and()
           .haveSimpleNameNotContaining("QuickFailureDetector") // It needs Pekko's internals.
           .and()

@@ -41,15 +41,16 @@ class DeterminismTest {
           "planted", // test code from a jar, which ArchUnit takes for main code
           "fixtures", // likewise
           "persistence", // a model replaces the store
-          "state.storage.Folders", // a sorted map replaces RocksDB and its files
-          "state.storage.RocksStorage",
-          "state.storage.Room",
-          "state.storage.Stalls",
-          "state.store.StateSettings",
-          "state.store.Stores", // chooses between the production side of that seam and the map
+          "state.internal.storage.Folders", // a sorted map replaces RocksDB and its files
+          "state.internal.storage.RocksStorage",
+          "state.internal.storage.Room",
+          "state.internal.storage.Stalls",
+          "state.internal.store.StateSettings",
+          "state.internal.store.Stores", // chooses between the production side of that seam and the
+          // map
           "internal.network.link", // a model replaces the TCP links
           "internal.support.loop", // only the links and the dispatchers use it
-          "security", // TLS is switched off
+          "internal.support.security", // TLS is switched off
           "cluster.dispatcher", // lanes of the event loop replace the dispatchers
           "cluster.RefusedStart"); // its thread starts only with exit-jvm = on
 
@@ -63,7 +64,7 @@ class DeterminismTest {
               "java.lang.System.(nanoTime|currentTimeMillis)",
               "java.time.\\w+.(now|system\\w*|tick\\w*)"),
           "state.MachineTestKit", // begins at the time of day, and runs only in unit tests
-          "monitoring.ThrottledLog"); // decides only which lines are logged
+          "internal.support.monitoring.ThrottledLog"); // decides only which lines are logged
 
   @ArchTest
   static final ArchRule randomnessComesFromTheEnvironment =
@@ -92,7 +93,9 @@ class DeterminismTest {
               "java.util.Timer.",
               "java.util.concurrent.(Executors.|TimeUnit.sleep|CountDownLatch.await)",
               "java.util.concurrent.locks.LockSupport.park"),
-          "codec.bounded.LargeStack"); // its caller waits, so nothing runs at the same time
+          "internal.support.codec.bounded.LargeStack"); // its caller waits, so nothing runs at the
+
+  // same time
 
   @ArchTest
   static final ArchRule nothingRunsInTheCommonPool =
@@ -130,7 +133,9 @@ class DeterminismTest {
               "java.lang.System.exit",
               "java.util.(Weak|Identity)HashMap.<init>",
               "org.apache.pekko.actor.(typed.)?ActorSystem.create"),
-          "codec.bounded.CodecCalls"); // the heap decides only about values above 16 MiB
+          "internal.support.codec.bounded.CodecCalls"); // the heap decides only about values above
+
+  // 16 MiB
 
   /** Even the synchronous methods of such a stage use the common pool. */
   private static boolean takesStageFromPekko(JavaCodeUnitAccess<?> call) {

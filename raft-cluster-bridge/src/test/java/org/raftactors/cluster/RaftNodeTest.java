@@ -35,8 +35,8 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
-import org.raftactors.core.log.Payload;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.log.Payload;
 
 /** Whole nodes over real remoting and real stores. */
 class RaftNodeTest {

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.hosted.Id;
+import org.raftactors.internal.core.once.Id;
 
 class RequestIdTest {
 

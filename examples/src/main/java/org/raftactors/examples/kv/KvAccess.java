@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.raftactors.admin.auth.Access;
-import org.raftactors.admin.auth.BrowserGuard;
-import org.raftactors.admin.auth.LocalToken;
-import org.raftactors.admin.auth.TokenGuard;
 import org.raftactors.admin.http.AdminRoutes;
-import org.raftactors.admin.http.UnguardedRoutes;
+import org.raftactors.admin.internal.auth.Access;
+import org.raftactors.admin.internal.auth.BrowserGuard;
+import org.raftactors.admin.internal.auth.LocalToken;
+import org.raftactors.admin.internal.auth.TokenGuard;
+import org.raftactors.admin.internal.http.UnguardedRoutes;
 import org.raftactors.cluster.WebReply;
 
 /**

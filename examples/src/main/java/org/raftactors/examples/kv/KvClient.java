@@ -24,10 +24,10 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.admin.cli.ClientCredentials;
-import org.raftactors.admin.cli.NodeAddresses;
-import org.raftactors.admin.commandline.CommandLines;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
+import org.raftactors.admin.internal.commandline.CommandLines;
+import org.raftactors.admin.internal.commandline.NodeAddresses;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * The command {@code kv}: one request to the service. Asks the nodes in turn until one accepts the

@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.http.WebPolicy;
-import org.raftactors.security.NodeSecurity;
-import org.raftactors.security.RefusalReason;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.RefusalReason;
 
 /** The limits of the service's port, who may use it, and the form of the server's own errors. */
 final class KvPolicy implements WebPolicy {

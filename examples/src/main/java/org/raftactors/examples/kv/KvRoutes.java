@@ -15,8 +15,8 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.http.WebCall;
 import org.raftactors.http.WebRoutes;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -8,10 +8,10 @@ import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.admin.server.HttpsSettings;
+import org.raftactors.admin.internal.server.HttpsSettings;
 import org.raftactors.http.WebRoutes;
 import org.raftactors.http.WebServer;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /**
  * Opens the HTTP port of the service, and closes it with the actor system. It does not use {@code

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.admin.internal.commandline.CommandLines;
 import org.raftactors.examples.NodeConfig;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

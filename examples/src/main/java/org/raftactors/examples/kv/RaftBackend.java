@@ -16,7 +16,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.WrongGeneration;
-import org.raftactors.admin.http.UnguardedRoutes;
+import org.raftactors.admin.internal.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;

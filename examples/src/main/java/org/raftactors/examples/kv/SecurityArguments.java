@@ -3,7 +3,7 @@ package org.raftactors.examples.kv;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.raftactors.admin.auth.TokenGuard;
+import org.raftactors.admin.internal.auth.TokenGuard;
 
 /** The arguments of a node about TLS and tokens, each of which stands for a setting. */
 final class SecurityArguments {

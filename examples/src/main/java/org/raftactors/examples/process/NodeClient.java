@@ -11,7 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
-import org.raftactors.admin.auth.LocalToken;
+import org.raftactors.admin.internal.auth.LocalToken;
 
 /** Sends each request once, whatever comes of it. */
 public final class NodeClient {

@@ -40,7 +40,7 @@ import org.raftactors.examples.billing.provider.Provider.Mode;
 import org.raftactors.examples.billing.provider.Records;
 import org.raftactors.http.WebServer;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The billing service on a real node, with the provider behind HTTP. */
 @Tag("release")

@@ -41,7 +41,7 @@ import org.raftactors.examples.wallet.Wallet.Command;
 import org.raftactors.examples.wallet.Wallet.Deposit;
 import org.raftactors.examples.wallet.Wallet.Result;
 import org.raftactors.examples.wallet.Wallet.Withdraw;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The requests that src-docs/requests.md and src-docs/feeds.md show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -28,7 +28,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The state machine of README.md on a node. */
 @Tag("release")

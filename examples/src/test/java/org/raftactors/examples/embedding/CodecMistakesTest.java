@@ -39,7 +39,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 import org.slf4j.LoggerFactory;
 
 /** Mistakes with codecs fail their request before its commit, and say what to change. */

@@ -22,7 +22,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A state machine on the heap, which cannot be divided, on a node. */
 class CountersTest {

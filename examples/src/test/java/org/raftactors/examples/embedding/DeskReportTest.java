@@ -22,7 +22,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftLeaders;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 import org.sqlite.SQLiteDataSource;
 
 /** The projection of src-docs/feeds.md, on SQLite. */

@@ -13,7 +13,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** A ledger on disk. Each account has a balance, and one row for each of its bookings. */
 final class DiskBank implements DiskMachine<DiskBank.Booking, String, DiskBank.Statement> {

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
-import org.raftactors.KeySpace;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -50,11 +49,12 @@ import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Ticket;
-import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.DiskBank.Booking;
 import org.raftactors.examples.embedding.DiskBank.Statement;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.StateStore;
 
 /**

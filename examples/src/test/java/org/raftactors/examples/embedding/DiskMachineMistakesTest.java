@@ -15,13 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
@@ -30,12 +28,14 @@ import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** A state machine on disk that touches a wrong key, or is not deterministic, on real nodes. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.

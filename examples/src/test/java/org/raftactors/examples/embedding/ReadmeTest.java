@@ -159,7 +159,7 @@ class ReadmeTest {
             "raft-persistence-rocksdb",
             "raft-cluster-bridge",
             "raft-cluster-bridge/admin",
-            "raft-cluster-bridge/state")) {
+            "raft-actors/state")) {
       try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/main/java"))) {
         files.map(file -> file.getFileName().toString().replace(".java", "")).forEach(classes::add);
       }

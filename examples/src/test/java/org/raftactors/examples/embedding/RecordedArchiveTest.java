@@ -32,7 +32,7 @@ import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.recipes.Ledger;
 import org.raftactors.examples.recipes.Ledger.Order;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;

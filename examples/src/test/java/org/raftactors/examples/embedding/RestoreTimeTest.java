@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.state.StateStore;
 
 /**

@@ -23,9 +23,9 @@ import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.examples.embedding.Sizes.Make;
 import org.raftactors.examples.embedding.Sizes.Value;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /** No value ends a newly started node that has a heap of 256 MiB and the default settings. */
 @Tag("release")

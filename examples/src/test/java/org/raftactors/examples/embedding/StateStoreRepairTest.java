@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
@@ -29,23 +28,24 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
 import org.raftactors.StorageFailure;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Retry;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.StateStoreSample.Condition;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.StateStoreSample.Condition;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** A real node repairs a damaged state store by itself, and tells its operator. */
 @Tag("release")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The ticket office, with its configuration, on a port and in a directory of its own. */
 @Tag("release")

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.raftactors.admin.http.AdminRoutes;
-import org.raftactors.admin.http.UnguardedRoutes;
+import org.raftactors.admin.internal.http.UnguardedRoutes;
 
 /** Serves the routes for operators to a test, which needs no token for them. */
 public final class TicketOperators {

@@ -7,10 +7,10 @@ import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
 
 class TicketsTest {
 

@@ -26,7 +26,7 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Sizes.Make;
 import org.raftactors.examples.embedding.Sizes.Text;
 import org.raftactors.examples.embedding.Sizes.Value;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** A value or key beyond a limit fails its own request, whose error names the limit. */
 @Tag("long")

@@ -21,7 +21,7 @@ import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The example of src-docs/embedding.md: two state machines on one node. */
 @Tag("release")

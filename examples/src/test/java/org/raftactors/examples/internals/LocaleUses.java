@@ -46,7 +46,8 @@ final class LocaleUses {
 
   /** Scripts read the output of the tools, and replicas must agree on the system's texts. */
   private static final Pattern WITHOUT_PROSE =
-      Pattern.compile("org\\.raftactors\\.(admin\\..*|journal\\.admin|cluster\\.(explain|system))");
+      Pattern.compile(
+          "org\\.raftactors\\.(admin\\..*|journal\\.internal\\.admin|cluster\\..*\\.(explain|system))");
 
   private static final int DEEPEST = 4;
 

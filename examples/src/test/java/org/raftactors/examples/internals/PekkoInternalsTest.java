@@ -28,13 +28,13 @@ class PekkoInternalsTest {
   private static final Set<String> ALLOWED =
       Set.of(
           "org.raftactors.internal.support.pekko",
-          "org.raftactors.persistence.rocksdb.pekko",
-          "org.raftactors.cluster.pekko",
-          "org.raftactors.journal.pekko");
+          "org.raftactors.persistence.rocksdb.internal.pekko",
+          "org.raftactors.cluster.internal.support.pekko",
+          "org.raftactors.journal.internal.pekko");
 
   /** These packages replace or disturb parts of Pekko, and never run in production. */
   private static final Set<String> TEST_KITS =
-      Set.of("org.raftactors.testkit.actors", "org.raftactors.cluster.testkit");
+      Set.of("org.raftactors.testkit.internal.actors", "org.raftactors.cluster.testkit");
 
   private static final Set<String> INSIDE = new TreeSet<>();
   private static final Set<String> OUTSIDE = new TreeSet<>();

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import scala.Option;
 
 /** Starts each part of the library in a class loader whose Pekko claims another version. */

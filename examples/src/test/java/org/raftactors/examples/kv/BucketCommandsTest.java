@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupName;
 import org.raftactors.s3.testing.SeaweedFs;
 
 /** The commands for backups, with a bucket of a real server in place of files and directories. */

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 
 /** The command lines' CAs and tokens, against HTTPS servers that each have a CA of their own. */
 class ClientCredentialsTest {

@@ -34,7 +34,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
 import org.raftactors.examples.kv.KvNodes.Run;
 import org.raftactors.state.StateStore;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.raftactors.ProposalResult;
 import org.raftactors.UnknownReason;
-import org.raftactors.admin.auth.LocalToken;
+import org.raftactors.admin.internal.auth.LocalToken;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.WebReply;
 

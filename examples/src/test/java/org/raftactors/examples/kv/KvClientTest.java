@@ -26,7 +26,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.examples.released.Released;
 import org.raftactors.fixtures.Await;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 @Tag("release")
 @Tag("nodes")

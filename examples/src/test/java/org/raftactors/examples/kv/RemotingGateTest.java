@@ -28,7 +28,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Bad connections at the port of remoting of a node in this JVM, with and without TLS. */
 @Tag("release")

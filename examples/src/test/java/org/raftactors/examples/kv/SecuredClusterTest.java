@@ -33,16 +33,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.security.NodeDirectory;
-import org.raftactors.security.NodeSecurity;
-import org.raftactors.security.PeerEngine;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.internal.support.security.NodeDirectory;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.PeerEngine;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Nodes of the service with TLS and tokens, in this JVM. */
 @Tag("long")

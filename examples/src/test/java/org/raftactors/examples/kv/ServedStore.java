@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.http.WebRoutes;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** An actor system for HTTP servers of the service, and requests to them as plain text. */
 final class ServedStore implements AutoCloseable {

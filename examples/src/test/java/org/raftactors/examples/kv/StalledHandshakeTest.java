@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.node.RemotingTls;
+import org.raftactors.cluster.internal.node.RemotingTls;
 import org.raftactors.examples.ThrowAwayCa;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;

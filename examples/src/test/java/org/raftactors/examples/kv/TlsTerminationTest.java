@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.node.RemotingTls;
+import org.raftactors.cluster.internal.node.RemotingTls;
 import org.raftactors.examples.ThrowAwayCa;
 import scala.Option;
 

@@ -38,13 +38,13 @@ import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.admin.http.UnguardedRoutes;
+import org.raftactors.admin.internal.http.UnguardedRoutes;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Three nodes in this JVM, scraped by a real Prometheus while they work and while they break. */
 @Tag("release")

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.raftactors.fixtures.Installed;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A Prometheus server on loopback with the project's alert rules, and its tool. */
 final class Prometheus implements AutoCloseable {

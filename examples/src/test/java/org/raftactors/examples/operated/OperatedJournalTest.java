@@ -28,15 +28,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.operations.archive.Pointer;
 import org.raftactors.examples.embedding.Counters;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupName;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A node and a client of the journal, through a recovery and a restore. */
 @Tag("release")

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.admin.http.AdminRoutes;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.metrics.RaftMetrics;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The server for operators on a node that waits for a second initial node. */
 @Tag("release")

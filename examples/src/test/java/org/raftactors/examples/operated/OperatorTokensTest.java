@@ -24,12 +24,12 @@ import org.apache.pekko.http.javadsl.Http;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.admin.auth.LocalToken;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.admin.http.AdminRoutes;
-import org.raftactors.cluster.node.OperatorServer;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.admin.internal.auth.LocalToken;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
+import org.raftactors.cluster.internal.node.OperatorServer;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Who may use the operators' routes of a node, which need not run for that. */
 class OperatorTokensTest {

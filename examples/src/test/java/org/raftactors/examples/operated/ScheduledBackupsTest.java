@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Counters;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupName;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Three nodes with the same settings for periodic backups. */
 @Tag("release")

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 
 /** The actor systems of one test, none of which may end the JVM. */
 final class Systems implements AutoCloseable {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.PlainCodecs;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.examples.recipes.Ledger;
@@ -44,7 +44,7 @@ import org.raftactors.s3.testing.SeaweedFs;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Three processes with a ledger of transfers are killed under load, and lose their directories.

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.cluster.NodeData;
-import org.raftactors.inspect.Finding;
+import org.raftactors.internal.offline.inspect.Finding;
 
 /** A cluster is backed up while it is written to, and another one begins with that. */
 @Tag("release")

@@ -23,7 +23,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.recipes.Ledger;
 import org.raftactors.examples.recipes.Ledger.Order;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /**
  * A process that offers the manual's {@link Ledger} as {@code /open/ACCOUNT}, {@code /pay/FROM/TO}

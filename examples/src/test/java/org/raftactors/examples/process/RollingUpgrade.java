@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.raftactors.examples.kv.CountingClient;
 import org.raftactors.examples.released.Released;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Upgrades the key-value nodes of an earlier release under load, as the manual says, and takes

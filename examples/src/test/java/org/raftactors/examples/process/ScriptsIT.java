@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.raftactors.examples.process.Scripts.Ended;
 import org.raftactors.examples.released.Released;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Runs the scripts of {@code examples/bin} as a new user does. With {@code -Dscripts.tls=true}, it

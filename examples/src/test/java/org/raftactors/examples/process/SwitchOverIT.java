@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.fixtures.FileTrees;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * A ledger of release 0.8.0 without recording is upgraded node by node and goes back, under load.

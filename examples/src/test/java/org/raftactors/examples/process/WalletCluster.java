@@ -20,9 +20,9 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
-import org.raftactors.admin.cli.ClientCredentials;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 import org.raftactors.fixtures.FileTrees;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Three processes of the wallet for one test, under {@code target/process-tests}. They are killed

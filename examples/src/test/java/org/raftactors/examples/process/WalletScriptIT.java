@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.admin.auth.LocalToken;
+import org.raftactors.admin.internal.auth.LocalToken;
 import org.raftactors.examples.process.Scripts.Ended;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Runs {@code examples/bin/wallet} as the README says. */
 @Tag("long")

@@ -14,7 +14,7 @@ import org.raftactors.cluster.work.Outbox;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.store.FieldCheck;
+import org.raftactors.state.internal.store.FieldCheck;
 
 /** The check of fields accepts unusual machines without state, and refuses outboxes. */
 class FieldsOfDiskMachinesTest {

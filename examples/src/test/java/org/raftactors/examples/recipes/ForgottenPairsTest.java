@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.ReadLevel;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
@@ -39,14 +37,16 @@ import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.internal.operations.archive.Verification;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.TicketOperators;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupSnapshots;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /** Keys that end, and messages that are older than a forgotten pair, on a real node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.

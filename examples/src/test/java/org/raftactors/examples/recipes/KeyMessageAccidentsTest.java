@@ -31,18 +31,18 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.core.hosted.Body;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** Bad messages, full backlogs and an operator's slips, on a real node. */
 @SuppressWarnings("NullAway.Init") // Set before each test.

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.Committed;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
@@ -47,8 +46,9 @@ import org.raftactors.cluster.work.Outbox;
 import org.raftactors.cluster.work.OutboxPacket;
 import org.raftactors.cluster.work.OutboxRelay;
 import org.raftactors.internal.commands.post.Posts;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.util.KeySpace;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** Promises about messages between keys, where the messages meet other features of a node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.

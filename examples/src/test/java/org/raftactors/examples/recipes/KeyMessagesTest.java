@@ -36,8 +36,6 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
@@ -50,12 +48,14 @@ import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.embedding.PekkoMembers;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */

@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Drives state machines without a cluster. */
 final class Machines {

@@ -13,7 +13,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
-import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
@@ -21,10 +20,11 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** Large backlogs of messages. With {@code -Dmessages.senders=20}, there are 200,000 pairs. */
 @Tag("release")

@@ -7,12 +7,12 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /**
  * A state machine for the tests of messages. A command is words with blanks between them, of which

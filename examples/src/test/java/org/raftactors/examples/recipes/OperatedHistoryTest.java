@@ -41,7 +41,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** An operator follows requests, through a node that has no replica of the main application. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

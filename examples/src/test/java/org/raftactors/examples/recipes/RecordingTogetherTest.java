@@ -39,11 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.HostedResult;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -56,7 +54,6 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
@@ -71,17 +68,20 @@ import org.raftactors.cluster.RocksDbLogs;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /** Recording together with the older features, on one shared node and without a node. */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
@@ -474,7 +474,7 @@ class RecordingTogetherTest {
   private static Payload payment() {
     byte[] bytes = TEXT.encode("spawned add");
     Body body = Body.of(new Command("", bytes, 0, bytes.length));
-    return Payload.of(new HostedEntry.Once(0, new Id(1, 1), 0, 3_600_000, body).encode());
+    return Payload.of(new ExactlyOnceEntry.Once(0, new Id(1, 1), 0, 3_600_000, body).encode());
   }
 
   private static Outcome pay(ActorSystem<?> system, ActorRef<RaftPartition.Command> replica) {
@@ -488,8 +488,8 @@ class RecordingTogetherTest {
 
   private static ProposalResult<byte[]> send(
       ActorSystem<?> system, ActorRef<RaftPartition.Command> replica, Payload request) {
-    CompletionStage<HostedResult> answer =
-        ask(system, replica, replyTo -> new ProposeHosted(1, List.of(request), replyTo));
+    CompletionStage<ExactlyOnceResult> answer =
+        ask(system, replica, replyTo -> new ProposeExactlyOnce(1, List.of(request), replyTo));
     return done(answer).results().get(0);
   }
 

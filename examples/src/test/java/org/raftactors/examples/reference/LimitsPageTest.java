@@ -66,7 +66,7 @@ class LimitsPageTest {
       | Key of a command, and target of a message | {raft-actors.codecs.max-key-bytes} of UTF-8 (`max-key-bytes`), which the starter lowers to 256 bytes | A command is rejected as `key-too-long`. A message fails the sending command. |
       | Key that has rows, and name of a row | {state/Rows#MAX_KEY_BYTES bytes} | `put` throws. |
       | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
-      | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
+      | Type name of a command | {once/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
       | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |
       | Time of a [waiting read](requests.md#waiting-for-a-state) | {WaitingReads#LONGEST} | `readWhen` throws. |
       | Waiting reads of a process | four fifths of the share `waits` | A further wait is rejected as `too-many-waits`. Replicas watch keys in up to half of the share, and then their clients poll. |
@@ -97,15 +97,15 @@ class LimitsPageTest {
 
       | What | Limit | Beyond the limit |
       |---|---|---|
-      | Sessions | {HostedTable#MAX_LANES} | A new session is rejected with `OVERLOADED`. |
-      | Records of sessions from before a split or merge | {HostedTable#MAX_CLOSED_LANES} | The records nearest to expiry are dropped, and their open commands become `Unknown`. |
-      | Commands of one session in flight | {HostedTable#WINDOW} | Further commands wait in the client. |
-      | Calls for timers, and request ids without recording | {HostedTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
-      | Tickets that are open or have a kept outcome | {HostedTable#MAX_TICKETS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new ticket is rejected with `OVERLOADED`. |
-      | Pending timers | {HostedTable#MAX_TIMERS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new timer is rejected with `OVERLOADED`. |
+      | Sessions | {ExactlyOnceTable#MAX_LANES} | A new session is rejected with `OVERLOADED`. |
+      | Records of sessions from before a split or merge | {ExactlyOnceTable#MAX_CLOSED_LANES} | The records nearest to expiry are dropped, and their open commands become `Unknown`. |
+      | Commands of one session in flight | {ExactlyOnceTable#WINDOW} | Further commands wait in the client. |
+      | Calls for timers, and request ids without recording | {ExactlyOnceTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
+      | Tickets that are open or have a kept outcome | {ExactlyOnceTable#MAX_TICKETS}, and {ExactlyOnceTable#MAX_DEFERRED_BYTES bytes} of commands | A new ticket is rejected with `OVERLOADED`. |
+      | Pending timers | {ExactlyOnceTable#MAX_TIMERS}, and {ExactlyOnceTable#MAX_DEFERRED_BYTES bytes} of commands | A new timer is rejected with `OVERLOADED`. |
       | Heap for all of these on one node | the [share](#the-heap) `tables` (`raft-actors.tables.memory`) | New requests are rejected, and retries are still answered. |
       | Results that are kept for retries | {raft-actors.partition.kept-results-bytes} (`kept-results-bytes`), and the share `kept_results` on one node (`raft-actors.kept-results.memory`) | Large and old results are dropped, and a retry gets `Unknown(RESULT_LOST)`. |
-      | Time to live of a ticket | {HostedRequests#LONGEST_TICKET} | The call is refused. |
+      | Time to live of a ticket | {ExactlyOnceRequests#LONGEST_TICKET} | The call is refused. |
 
       ## Streams
 
@@ -132,7 +132,7 @@ class LimitsPageTest {
 
       ## Connections between nodes
 
-      A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/node/RemotingConnections.java) explains
+      A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/internal/node/RemotingConnections.java) explains
       what happens at each limit. Each other node, and each [client without a replica](embedding.md#limits), opens up to three
       connections of remoting. Each other node also opens up to two links, for its replicas and for its clients.
       A [guest](embedding.md#what-the-library-changes-in-your-actor-system) limits only the new connections of remoting, and the length of a frame.

@@ -22,8 +22,8 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.metrics.SampleCalls;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.metrics.RaftMetrics;
-import org.raftactors.monitoring.ProjectionDelays;
 
 /**
  * Generates the reference of metrics from the meters that a leader registers. It takes a cluster,

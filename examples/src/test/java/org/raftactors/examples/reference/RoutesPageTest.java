@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.raftactors.admin.auth.Access;
+import org.raftactors.admin.internal.auth.Access;
 
 /**
  * Generates the reference of HTTP routes. The routes must be those that the sources declare, and
@@ -223,7 +223,8 @@ class RoutesPageTest {
   void page_describesEveryRoute() throws Exception {
     List<String> declared = new ArrayList<>();
     StringBuilder sources = new StringBuilder();
-    for (Path file : Sources.matching("(admin/http|examples/kv)/(?!\\w*Chaos)\\w+\\.java")) {
+    for (Path file :
+        Sources.matching("(admin/internal/http|examples/kv)/(?!\\w*Chaos)\\w+\\.java")) {
       String source = Files.readString(file);
       sources.append(source);
       if (source.contains("javadsl.server.")) {

@@ -42,7 +42,7 @@ final class Sources {
     return found.get(0);
   }
 
-  /** Loads a class by the end of its name, such as {@code hosted/Command}, even if not public. */
+  /** Loads a class by the end of its name, such as {@code once/Command}, even if not public. */
   static Class<?> type(String name) throws ClassNotFoundException {
     String file = slashed(only(name + "\\.java"));
     return Class.forName(file.replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'));

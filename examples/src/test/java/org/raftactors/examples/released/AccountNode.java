@@ -21,23 +21,23 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftTracing;
-import org.raftactors.core.post.Letter;
 import org.raftactors.examples.embedding.SharingMachine;
 import org.raftactors.examples.released.Accounts.Account;
 import org.raftactors.examples.released.Accounts.Charge;
 import org.raftactors.examples.released.Accounts.Command;
 import org.raftactors.examples.released.Accounts.Ended;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.core.post.Letter;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * A cluster of one node with {@link Accounts}, which notes what its provider and its state machine

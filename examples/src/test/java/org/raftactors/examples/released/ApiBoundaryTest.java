@@ -29,6 +29,27 @@ class ApiBoundaryTest {
   private static final Pattern TYPE_IN_TABLE =
       Pattern.compile("(?m)^\\| `(\\w+)` \\| `(org\\.raftactors[\\w.]*)` \\|");
 
+  /**
+   * These classes are no API, but cannot move. Logs and the facts of other nodes have the name of
+   * the exception, and the settings of users have the other names.
+   */
+  private static final List<String> FIXED_NAMES =
+      List.of(
+          "cluster.dispatcher.CallerRunsExecutor",
+          "cluster.dispatcher.SteadyExecutor",
+          "codec.CodecException",
+          "codec.LazyJackson",
+          "journal.connection.PermitMailbox",
+          "journal.plugin.RaftJournal",
+          "journal.plugin.RaftSnapshotStore",
+          "journal.plugin.RaftStateStoreProvider",
+          "journal.query.RaftReadJournalProvider",
+          "persistence.rocksdb.journal.RocksDbJournal",
+          "persistence.rocksdb.query.RocksDbReadJournalProvider",
+          "persistence.rocksdb.snapshot.RocksDbSnapshotStore",
+          "spring.RaftAutoConfiguration",
+          "testkit.InMemorySnapshots");
+
   private static final List<Source> SOURCES = ApiList.sources();
   private static final List<Source> PUBLIC_TYPES = ApiList.publicTypes();
   private static final Set<String> API_PACKAGES = packagesOf(ApiList.types());
@@ -49,6 +70,16 @@ class ApiBoundaryTest {
         .filteredOn(name -> ApiList.contains(name) == InternalMarks.isOnType(name))
         .as("types that are neither or both; for each, " + REMEDY)
         .isEmpty();
+  }
+
+  @Test
+  void otherPublicTypes_lieBelowInternal_unlessTheirNamesMustStay() {
+    assertThat(PUBLIC_TYPES)
+        .extracting(Source::name)
+        .filteredOn(name -> ApiList.contains(name) == name.contains(".internal."))
+        .map(name -> name.substring("org.raftactors.".length()))
+        .as("types that are API below internal, or that lie outside of it and are no API")
+        .containsExactlyInAnyOrderElementsOf(FIXED_NAMES);
   }
 
   @Test

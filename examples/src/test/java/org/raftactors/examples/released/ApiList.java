@@ -42,7 +42,7 @@ public final class ApiList {
   private static final String POM = read(Path.of("pom.xml"));
   private static final Pattern PUBLIC = Pattern.compile("^public ", Pattern.MULTILINE);
 
-  /** Entries such as {@code org/raftactors/*.java} and {@code org/raftactors/core/Role.java}. */
+  /** Entries such as {@code org/raftactors/*.java} and {@code org/raftactors/Role.java}. */
   static final List<String> ENTRIES = elements("sourceFileInclude");
 
   private ApiList() {}
@@ -69,7 +69,7 @@ public final class ApiList {
   }
 
   /** Returns the main sources of all modules of the library. */
-  static List<Source> sources() {
+  public static List<Source> sources() {
     List<Source> sources = new ArrayList<>();
     for (String module : elements("module")) {
       Path root = PROJECT.resolve(module).resolve("src/main/java");

@@ -16,8 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StartProgress;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
@@ -26,16 +24,18 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.examples.released.Depots.Command;
 import org.raftactors.examples.released.Depots.Parcel;
 import org.raftactors.examples.released.Depots.Shelf;
+import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node with {@link Depots}, which also shows its marks and suspensions. */
 final class DepotNode implements AutoCloseable {

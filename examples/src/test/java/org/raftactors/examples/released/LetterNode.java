@@ -17,18 +17,18 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.core.ConditionFactory;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
-import org.raftactors.KeySpace;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node, in which a key sends letters to a key of the other partition. */
 final class LetterNode implements AutoCloseable {

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Restore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The events, tags, snapshots, deletions, durable states and leases of a release remain. */
 @Tag("long")

@@ -26,8 +26,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.metrics.SampleCalls;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.metrics.RaftMetrics;
-import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.state.StateStore;
 
 /**

@@ -20,11 +20,11 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.StalledPair;
-import org.raftactors.core.post.Letter.Stage;
 import org.raftactors.examples.released.Depots.Note;
 import org.raftactors.examples.released.Depots.Open;
 import org.raftactors.examples.released.Depots.Shelf;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.post.Letter.Stage;
 
 /**
  * The pairs, messages, suspended keys, checkpoint and read model of a release remain and go on. All

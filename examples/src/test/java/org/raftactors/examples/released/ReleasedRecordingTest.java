@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.admin.cli.AdminTool;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.Restore;
 import org.raftactors.examples.released.Purses.Balance;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * The recorded entries, ids in rows, pairs, scheduled commands and projection offsets of a release

@@ -18,12 +18,12 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.UnknownReason;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.embedding.Tickets;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
 final class TicketNode implements AutoCloseable {

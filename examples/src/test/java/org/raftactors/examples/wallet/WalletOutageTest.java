@@ -23,7 +23,7 @@ import org.raftactors.cluster.WebCallers;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.cluster.internal.client.ClientCounters;
 import org.raftactors.fixtures.Await;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Without a majority, no answer of the starter denies a write that may still be applied. */
 @Tag("release")

@@ -35,7 +35,7 @@ import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.fixtures.Await;
 import org.raftactors.http.WebRoutes;
 import org.raftactors.http.WebServer;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** The service of src-docs/first-service.md, with its configuration, as a cluster of one node. */
 @Tag("long")

@@ -1,4 +1,4 @@
-/** Members of a partition, and majorities of its voters. */
+/** The id of a replica. */
 @NullMarked
 package org.raftactors.core.membership;
 

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogEntry;
 
 /**
  * Holds the entries that a new learner gets from the journal to the rate of snapshots: they stand

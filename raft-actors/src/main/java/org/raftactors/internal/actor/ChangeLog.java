@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.CoreObserver;
-import org.raftactors.core.Effect;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.NodeEvent;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.core.CoreObserver;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.NodeEvent;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Logs and counts the changes of one incarnation's role, leader and members, one line for each.

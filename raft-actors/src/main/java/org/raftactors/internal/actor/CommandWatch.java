@@ -4,16 +4,16 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
-import org.raftactors.ReplicaLookup;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.recording.RunningCommand;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SettingsReader;
@@ -105,7 +105,8 @@ final class CommandWatch {
         new Suspension(command.key, type, id, Suspension.Stage.HANGING, 0, 0, 0);
     if (command.abort(new Declined(RejectCause.KEY_SUSPENDED), suspension)) {
       long position = lookup.keySpace().position(command.key);
-      var entry = new HostedEntry.Plain(position, suspension.request(Suspension.Stage.HANGING, 0));
+      var entry =
+          new ExactlyOnceEntry.Plain(position, suspension.request(Suspension.Stage.HANGING, 0));
       core.interpose(Payload.of(entry.encode()), now);
       String text = "{} suspends a key, because its {} has run for {} ms. Run explain for the key";
       String label = incarnation.blueprint().label();

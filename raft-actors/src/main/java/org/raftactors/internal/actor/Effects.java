@@ -9,16 +9,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
+import org.raftactors.Role;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
-import org.raftactors.core.Effect;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Refusal;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.log.ReplicaLog;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
@@ -31,10 +25,16 @@ import org.raftactors.internal.actor.machine.starting.JournalReader;
 import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.actor.shared.RestartPolicy;
 import org.raftactors.internal.commands.archive.WriteGate;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Refusal;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.clientlink.LeaderNews;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Does what the core wants done, in order. There is nothing left to decide here, and nothing to
@@ -91,7 +91,7 @@ final class Effects {
   /** The journal has got further. */
   private void advance(DurableState newDurable) {
     boolean baseMoved = !newDurable.base().equals(durable.base());
-    if (baseMoved && durable.lastHostedIndex() > 0) {
+    if (baseMoved && durable.lastExactlyOnceIndex() > 0) {
       host.tell(new HostMessage.Compacted(newDurable.base().position().index()));
     }
     durable = newDurable;

@@ -2,9 +2,9 @@ package org.raftactors.internal.actor;
 
 import java.time.Duration;
 import org.raftactors.RejectCause;
-import org.raftactors.core.RaftCore;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.support.monitoring.StatusDetail;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 
 /** Says why a replica that has started empty does not vote yet. Belongs to one incarnation. */
 final class EmptyStartLog {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.support.pekko.Children;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Watches the host of a replica that has ended, until its state machine is closed. If the actor

@@ -4,11 +4,11 @@ import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.FirstCampaign;
-import org.raftactors.core.LateStart;
-import org.raftactors.core.RaftCore;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.core.FirstCampaign;
+import org.raftactors.internal.core.LateStart;
+import org.raftactors.internal.core.RaftCore;
 
 /**
  * The replica's half of a deferred start: campaigns at once if its {@link StartGate} says so, and

@@ -1,8 +1,8 @@
 package org.raftactors.internal.actor;
 
 import org.raftactors.PartitionId;
-import org.raftactors.core.RaftCore;
 import org.raftactors.internal.actor.shared.Peers;
+import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.util.Succession;
 

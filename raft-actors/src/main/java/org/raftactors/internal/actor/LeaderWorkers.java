@@ -24,10 +24,10 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.commands.stream.OpenStreams;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Parent of the actors of one {@link LeaderWork}. At each notice it compares a partition's worker

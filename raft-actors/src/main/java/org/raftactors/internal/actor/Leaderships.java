@@ -14,9 +14,9 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.Effect;
-import org.raftactors.core.Role;
+import org.raftactors.Role;
 import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.internal.core.Effect;
 
 /**
  * The replicas of an actor system that lead and serve. Each replica writes its own entry, and any

@@ -2,11 +2,11 @@ package org.raftactors.internal.actor;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.log.LogDeletion;
 import org.raftactors.internal.actor.log.ReplicaLog;
-import org.raftactors.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.write.DurableState;
 
 /** Answers {@link PurgeLog} for one incarnation, on the thread of its shell. Nothing is durable. */
 final class LogPurge {

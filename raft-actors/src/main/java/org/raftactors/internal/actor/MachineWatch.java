@@ -5,20 +5,20 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.RaftCore;
 import org.raftactors.internal.actor.machine.MachineTraits;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.starting.StateMachineRecovery;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.FailurePhrases;
-import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailurePhrases;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.StatusDetail;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 
 /**
  * Knows why the state machine does not serve clients. Owned by one incarnation; nothing of it is

@@ -3,16 +3,16 @@ package org.raftactors.internal.actor;
 import java.util.Optional;
 import org.raftactors.ChangeMembers;
 import org.raftactors.MembersResult;
-import org.raftactors.Reshape;
-import org.raftactors.ReshapeResult;
-import org.raftactors.core.MembersAnswer;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.ReshapeAnswer;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.FenceChange;
 import org.raftactors.internal.actor.shared.Peers;
+import org.raftactors.internal.core.MembersAnswer;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.ReshapeAnswer;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.reshape.FenceChange;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.ReshapeResult;
 
 /**
  * Takes requests for other members or another fence in, at a leader. Keeps nothing: a change stands

@@ -14,9 +14,6 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
-import org.raftactors.codec.MessagePart;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.log.LogDeletion;
 import org.raftactors.internal.actor.machine.LogDamaged;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
@@ -26,8 +23,11 @@ import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.actor.shared.ReplicaRemoved;
 import org.raftactors.internal.actor.shared.TailBudget;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.codec.MessagePart;
 import org.raftactors.internal.support.process.Stages;
 
 /**

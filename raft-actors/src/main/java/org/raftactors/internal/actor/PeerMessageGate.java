@@ -2,8 +2,8 @@ package org.raftactors.internal.actor;
 
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.LogStore;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.RaftMessage;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.RaftMessage;
 
 /**
  * Decides which messages of other replicas reach the core: votes, heartbeats, entries. One that

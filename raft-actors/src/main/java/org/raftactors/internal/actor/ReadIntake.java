@@ -5,20 +5,20 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Role;
 import org.raftactors.Token;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Refusal;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.post.WatchRequest;
-import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Refusal;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.post.WatchRequest;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
 final class ReadIntake {

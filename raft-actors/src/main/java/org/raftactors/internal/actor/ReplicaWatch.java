@@ -2,16 +2,16 @@ package org.raftactors.internal.actor;
 
 import java.time.Duration;
 import org.raftactors.PartitionStatus;
-import org.raftactors.core.CoreObserver;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.TransferOutcome;
-import org.raftactors.core.Vitals;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.TransferOutcome;
+import org.raftactors.internal.core.CoreObserver;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Vitals;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Tells the {@link Monitor} what one incarnation does: counts per message or batch, and a sample

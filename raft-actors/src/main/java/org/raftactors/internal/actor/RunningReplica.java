@@ -11,30 +11,15 @@ import org.raftactors.Connect;
 import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.RejectCause;
-import org.raftactors.Reshape;
-import org.raftactors.StartReplica;
+import org.raftactors.Role;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
-import org.raftactors.WakeUp;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.codec.SnapshotMessage;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Refusal;
-import org.raftactors.core.Role;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.StateDigest;
-import org.raftactors.core.message.WriteDigests;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.PendingWrite;
 import org.raftactors.internal.actor.divergence.Digests;
 import org.raftactors.internal.actor.divergence.WriteChecks;
-import org.raftactors.internal.actor.intake.HostedWork;
+import org.raftactors.internal.actor.intake.ExactlyOnceWork;
 import org.raftactors.internal.actor.intake.ProposalIntake;
 import org.raftactors.internal.actor.log.LogDeletion;
 import org.raftactors.internal.actor.log.LogMemory;
@@ -57,18 +42,33 @@ import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.commands.reshape.SourceStaged;
+import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Refusal;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.StateDigest;
+import org.raftactors.internal.core.message.WriteDigests;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.PendingWrite;
 import org.raftactors.internal.network.remoting.PatientTransfer;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.codec.SnapshotMessage;
 import org.raftactors.internal.support.loop.Loops;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.StatusDetail;
 import org.raftactors.internal.support.pekko.Mailboxes;
 import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.StartReplica;
+import org.raftactors.internal.support.requests.WakeUp;
 import org.raftactors.internal.support.util.KeptJournals;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.snapshot.PurgeLog;
-import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * A replica whose log has recovered: makes each message one input of the core, and lets {@link
@@ -101,7 +101,7 @@ final class RunningReplica<C, Q, R> {
   private final WriteChecks writeChecks;
   private final PeerMessageGate peerMessageGate;
   private final ProposalIntake proposalIntake;
-  private final HostedWork hosted;
+  private final ExactlyOnceWork hosted;
   private final ReadIntake readIntake;
   private final MemberChanges memberChanges;
   private final LogReaders logReaders;
@@ -156,7 +156,7 @@ final class RunningReplica<C, Q, R> {
     this.proposalIntake =
         new ProposalIntake(context.getSystem(), blueprint, answers, monitor, peers);
     this.hosted =
-        new HostedWork(context, incarnation, core, answers, proposalIntake, peers, unanswered);
+        new ExactlyOnceWork(context, incarnation, core, answers, proposalIntake, peers, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
     this.memberChanges = new MemberChanges(peers);
     this.logReaders =
@@ -280,7 +280,7 @@ final class RunningReplica<C, Q, R> {
             && core.role() == Role.LEADER
             && (message instanceof Propose
                 || message instanceof ProposeBatch
-                || message instanceof ProposeHosted);
+                || message instanceof ProposeExactlyOnce);
     if (rejects) {
       RejectCause cause =
           writeChecks.holdsWrites() ? RejectCause.STATES_DIFFER : RejectCause.LEVEL_NOT_RAISED;
@@ -327,7 +327,7 @@ final class RunningReplica<C, Q, R> {
       proposalIntake.propose(core, propose, now);
     } else if (message instanceof ProposeBatch batch) {
       proposalIntake.propose(core, batch, now);
-    } else if (message instanceof ProposeHosted batch) {
+    } else if (message instanceof ProposeExactlyOnce batch) {
       hosted.propose(batch, now);
     } else if (message instanceof Read read) {
       readIntake.read(core, effects, read, now);

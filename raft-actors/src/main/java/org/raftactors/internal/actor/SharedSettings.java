@@ -5,9 +5,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.internal.actor.machine.ResultBudget;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.shared.TailBudget;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.network.link.LinksOfSystem;
-import org.raftactors.monitoring.TableBudget;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.memory.TableBudget;
 
 /**
  * Checks the settings that all replicas of an actor system share. They are otherwise read by the

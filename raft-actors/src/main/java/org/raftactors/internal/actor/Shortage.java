@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.SavedSnapshot.Retention;
-import org.raftactors.snapshot.OlderSnapshots;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.SnapshotLimits;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.OlderSnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.LogRetention;
 
 /**
  * Decides what a replica gives up during one shortage of disk space. Older snapshots and the tail
@@ -74,8 +74,8 @@ final class Shortage {
     return failure == null;
   }
 
-  Retention retention(Retention usual, long now) {
-    return new Retention(
+  LogRetention retention(LogRetention usual, long now) {
+    return new LogRetention(
         0, 0, halved(usual.followersBytes(), now), halved(usual.readersBytes(), now));
   }
 

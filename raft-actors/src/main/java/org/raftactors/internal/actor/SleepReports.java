@@ -2,11 +2,11 @@ package org.raftactors.internal.actor;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ReplicaLookup;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.sleep.Asleep;
-import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.shared.TailBudget;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.sleep.Asleep;
+import org.raftactors.internal.core.sleep.SleepWatch;
 
 /**
  * Tells the node and the budget of tails whether one incarnation sleeps. One that has stopped does

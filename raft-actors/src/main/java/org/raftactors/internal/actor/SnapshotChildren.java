@@ -12,19 +12,19 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.host.HostMessage;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotReceiver;
+import org.raftactors.internal.commands.snapshot.SnapshotSender;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
+import org.raftactors.internal.support.codec.SnapshotMessage;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.SnapshotLimits;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotReceiver;
-import org.raftactors.snapshot.SnapshotSender;
-import org.raftactors.snapshot.SnapshotTaker;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * The children of one incarnation of a replica that have to do with snapshots: the taker, a sender

@@ -7,18 +7,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
+import org.raftactors.Role;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.codec.SnapshotMessage;
-import org.raftactors.core.Effect;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.SavedSnapshot;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.actor.log.LogReaders;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
@@ -27,13 +18,22 @@ import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.StateMachineRecovery;
 import org.raftactors.internal.actor.shared.Peers;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotSender;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.LogRetention;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.codec.SnapshotMessage;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotSender;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Starts the snapshot work that the core wants, and tells the core the results: {@link
@@ -65,8 +65,8 @@ final class SnapshotCoordinator {
   private long savedGeneration;
   private volatile long ledTerm = -1;
 
-  /** Lowest index of a snapshot with hosted state that this incarnation has received. */
-  private long hostedFrom = Long.MAX_VALUE;
+  /** Lowest index of a snapshot with exactly-once state that this incarnation has received. */
+  private long exactlyOnceFrom = Long.MAX_VALUE;
 
   /** Null until the snapshots are open. */
   private @Nullable Snapshots snapshots;
@@ -145,7 +145,7 @@ final class SnapshotCoordinator {
     if (shortage == null || snapshots == null || !shortage.looks(now)) {
       return;
     }
-    SavedSnapshot.Retention usual = blueprint.settings().logRetention();
+    LogRetention usual = blueprint.settings().logRetention();
     long logBytes =
         durable.writtenBytes()
             - durable.sequence().bytesBefore(durable.base().position().index() + 1);
@@ -300,7 +300,7 @@ final class SnapshotCoordinator {
       progress = null;
       SnapshotInfo info = received.snapshot();
       if (info.hosted()) {
-        hostedFrom = Math.min(hostedFrom, info.position().index());
+        exactlyOnceFrom = Math.min(exactlyOnceFrom, info.position().index());
       }
       core.snapshotReceived(
           received.term(), info.header().base(), info.header().timestampMillis(), now);
@@ -352,9 +352,8 @@ final class SnapshotCoordinator {
 
   /** Cuts the log up to the oldest snapshot. It keeps no tail, but followers and readers count. */
   void cutTo(SnapshotInfo oldest, DurableState durable, long now) {
-    SavedSnapshot.Retention usual = blueprint.settings().logRetention();
-    var withoutTail =
-        new SavedSnapshot.Retention(0, 0, usual.followersBytes(), usual.readersBytes());
+    LogRetention usual = blueprint.settings().logRetention();
+    var withoutTail = new LogRetention(0, 0, usual.followersBytes(), usual.readersBytes());
     long index = oldest.position().index();
     compact(
         withoutTail,
@@ -365,7 +364,7 @@ final class SnapshotCoordinator {
   }
 
   private void compact(
-      SavedSnapshot.Retention retention,
+      LogRetention retention,
       SnapshotInfo info,
       long oldestRetained,
       DurableState durable,
@@ -391,11 +390,14 @@ final class SnapshotCoordinator {
     }
   }
 
-  /** Notes in an event that its base has hosted state: a start must know if the file is lost. */
+  /**
+   * Notes in an event that its base has exactly-once state: a start must know if the file is lost.
+   */
   Written marked(Written event, DurableState durable) {
     boolean hosted =
-        event.base().position().index() >= hostedFrom || durable.mayBeHosted(event.base());
-    return hosted ? event.onHostedBase() : event;
+        event.base().position().index() >= exactlyOnceFrom
+            || durable.mayHaveExactlyOnceState(event.base());
+    return hosted ? event.onExactlyOnceBase() : event;
   }
 
   /** The log stands durably on a later base: older snapshots may go. */

@@ -1,11 +1,11 @@
 package org.raftactors.internal.actor;
 
 import java.util.Optional;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.NodeEvent;
-import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.NodeEvent;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /** Logs and counts what happens to the snapshots of a replica. Keeps nothing. */
 final class SnapshotReports {

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.raftactors.ChangeMembers;
-import org.raftactors.DeferredStart;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
-import org.raftactors.Reshape;
-import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.DeferredStart;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.commands.history.ReadHistory;
+import org.raftactors.internal.commands.snapshot.PurgeLog;
 import org.raftactors.internal.commands.stream.FollowLog;
-import org.raftactors.snapshot.PurgeLog;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.codec.SnapshotMessage;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.StartReplica;
 
 /**
  * The parent's half of a deferred start: decides which message starts the replica, starts the other

@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.CoreStatus;
-import org.raftactors.core.PeerStatus;
-import org.raftactors.core.Role;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.snapshot.SnapshotEvent;
+import org.raftactors.Role;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.core.CoreStatus;
+import org.raftactors.internal.core.PeerStatus;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.StatusDetail;
 
 /** Makes the answers to {@link org.raftactors.Describe}. */
 final class Statuses {

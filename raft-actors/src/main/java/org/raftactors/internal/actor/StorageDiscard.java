@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
@@ -15,10 +14,11 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancies;
 import org.raftactors.internal.actor.machine.Tenancy;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Has the application delete the storage of a replica that has ended. It takes a {@link Tenancy},
@@ -37,7 +37,8 @@ public final class StorageDiscard {
    * @param settings of the partition
    * @param spec the replica, whose actor has stopped
    * @param factory deletes the storage
-   * @param node as in the replica's {@link org.raftactors.ReplicaLookup#node()}
+   * @param node as in the replica's {@link
+   *     org.raftactors.internal.actor.lookup.ReplicaLookup#node()}
    * @param end ends the journal first, so that no crash leaves a live replica with half its storage
    * @return completed when the storage is gone
    */

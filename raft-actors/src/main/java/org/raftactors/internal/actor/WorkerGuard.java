@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.LeaderWork;
 import org.raftactors.Leadership;
-import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * Turns whatever the actor of a {@link LeaderWork} throws into an ordinary failure of that actor.

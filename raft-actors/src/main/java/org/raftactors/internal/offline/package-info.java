@@ -1,8 +1,7 @@
 /**
  * The top layer of this module, which works on the data of a stopped replica. It applies log
  * entries outside a replica ({@code replay}), and makes the copies with which a recovered cluster
- * begins ({@code recovery}). The package {@code org.raftactors.inspect}, which reads and checks
- * such data, belongs to it, too.
+ * begins ({@code recovery}). It also reads and checks such data ({@code inspect}).
  *
  * <p>It may use all other layers, and the API.
  */

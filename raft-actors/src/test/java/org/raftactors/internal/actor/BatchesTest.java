@@ -13,7 +13,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
-import org.raftactors.BatchResults;
 import org.raftactors.Codec;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.PlainCodecs;
@@ -21,15 +20,16 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.ProposalResult.Unknown;
-import org.raftactors.ProposeBatch;
 import org.raftactors.RejectReason;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.FinalResults;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /** Commands that come in one message: each has its outcome, once, whatever happens. */
 class BatchesTest {

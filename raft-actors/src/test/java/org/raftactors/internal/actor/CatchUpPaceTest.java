@@ -16,21 +16,21 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionSettings;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.DurableState;
 
 /** The clock stands still, and timers fire only when the test lets time pass. */
 class CatchUpPaceTest {

@@ -22,13 +22,13 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
-import org.raftactors.testkit.actors.JournalStore;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.testkit.internal.actors.JournalStore;
 
 /** Crashes that a restart cures, crashes that stay, and what the clients are told. */
 class CrashTest {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.raftactors.Alarms;
 import org.raftactors.PartitionStatus;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.StateDigest;
+import org.raftactors.internal.actor.shared.Alarms;
+import org.raftactors.internal.core.message.StateDigest;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /** A replica that has applied something else than the others. */
 class DifferingReplicaTest {

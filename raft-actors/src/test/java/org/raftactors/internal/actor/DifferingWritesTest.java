@@ -14,11 +14,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.raftactors.Alarms;
 import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.shared.Alarms;
 import org.raftactors.internal.commands.apply.StoredDigest;
 
 /** Real replicas whose state machine writes different rows for the same command. */
@@ -45,7 +45,7 @@ class DifferingWritesTest {
             kit,
             3,
             id -> new KeyedLedger(storage(id)),
-            HostedClient.settings(directory, 1000)
+            ExactlyOnceClient.settings(directory, 1000)
                 + "raft-actors.partition.compare-state-every = "
                 + COMPARE_EVERY);
     partition.ids().forEach(partition::start);

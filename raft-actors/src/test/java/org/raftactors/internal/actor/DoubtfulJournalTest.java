@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.core.Role;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.Retry;

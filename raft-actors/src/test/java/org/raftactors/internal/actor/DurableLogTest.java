@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
 
 class DurableLogTest {
 

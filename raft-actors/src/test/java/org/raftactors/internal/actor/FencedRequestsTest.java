@@ -19,17 +19,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.raftactors.BatchResults;
 import org.raftactors.Committed;
-import org.raftactors.HostedResult;
 import org.raftactors.KeyRange;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.RangeChange;
@@ -39,19 +35,23 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.Reshape;
-import org.raftactors.ReshapeResult;
 import org.raftactors.StateMachine;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.ReshapeResult;
 
 /** Requests and readers of a real replica whose key range changes. */
 class FencedRequestsTest {
@@ -66,7 +66,7 @@ class FencedRequestsTest {
   private static final Attachment SEAL = new Attachment.Seal(2, 3);
   private static final Payload COMMAND = Payload.of("a".getBytes(StandardCharsets.UTF_8));
   private static final Id ID = new Id(1, 1);
-  private static final long HOUR = HostedClient.HOUR;
+  private static final long HOUR = ExactlyOnceClient.HOUR;
 
   private volatile @Nullable Gate splits;
 
@@ -118,7 +118,7 @@ class FencedRequestsTest {
     if (answer instanceof BatchResults batch) {
       return batch.results().get(0);
     }
-    return answer instanceof HostedResult hosted ? hosted.results().get(0) : answer;
+    return answer instanceof ExactlyOnceResult hosted ? hosted.results().get(0) : answer;
   }
 
   /** Repeats a request while it is rejected, as a stalled thread may cause that at any time. */
@@ -153,9 +153,9 @@ class FencedRequestsTest {
     return to -> new Propose(COMMAND, false, to).fenced(generation, to);
   }
 
-  private static Request hosted(HostedEntry entry, long generation) {
+  private static Request hosted(ExactlyOnceEntry entry, long generation) {
     return to ->
-        new ProposeHosted(0, List.of(Payload.of(entry.encode())), to.narrow())
+        new ProposeExactlyOnce(0, List.of(Payload.of(entry.encode())), to.narrow())
             .fenced(generation, to);
   }
 
@@ -163,7 +163,7 @@ class FencedRequestsTest {
     List<Request> all = new ArrayList<>();
     all.add(plain(generation));
     all.add(to -> new ProposeBatch(0, List.of(COMMAND), to.narrow()).fenced(generation, to));
-    all.add(hosted(new HostedEntry.Plain(5, HostedClient.body("a")), generation));
+    all.add(hosted(new ExactlyOnceEntry.Plain(5, ExactlyOnceClient.body("a")), generation));
     for (ReadLevel level :
         List.of(
             ReadLevel.LINEARIZABLE,
@@ -240,12 +240,12 @@ class FencedRequestsTest {
 
   @Test
   void commitOfATicket_isRefused_whenASplitOvertakesIt() {
-    served(hosted(new HostedEntry.Prepare(7, ID, HOUR, HOUR, HostedClient.body("t")), 1));
+    served(hosted(new ExactlyOnceEntry.Prepare(7, ID, HOUR, HOUR, ExactlyOnceClient.body("t")), 1));
     Gate gate = new Gate();
     splits = gate;
     reshape(1, SPLIT);
     gate.awaitEntered();
-    TestProbe<Object> commit = send(hosted(new HostedEntry.Decide(7, ID, true, Body.NONE), 2));
+    TestProbe<Object> commit = send(hosted(new ExactlyOnceEntry.Decide(7, ID, true, Body.NONE), 2));
     reshape(
         2,
         new Attachment.Split(2, 3, new Span(1, 0, 4), new Span(1, 5, 9), List.of(R1), List.of()));
@@ -256,10 +256,15 @@ class FencedRequestsTest {
 
   @Test
   void timersAndTickets_work_afterASplit() {
-    served(hosted(new HostedEntry.Prepare(5, ID, HOUR, HOUR, HostedClient.body("ticket")), 1));
+    served(
+        hosted(
+            new ExactlyOnceEntry.Prepare(5, ID, HOUR, HOUR, ExactlyOnceClient.body("ticket")), 1));
     reshape(1, SPLIT);
-    served(hosted(new HostedEntry.Decide(5, ID, true, Body.NONE), 2));
-    served(hosted(new HostedEntry.SetTimer(6, ID, ID, HOUR, 0, 1, HostedClient.body("timer")), 2));
+    served(hosted(new ExactlyOnceEntry.Decide(5, ID, true, Body.NONE), 2));
+    served(
+        hosted(
+            new ExactlyOnceEntry.SetTimer(6, ID, ID, HOUR, 0, 1, ExactlyOnceClient.body("timer")),
+            2));
 
     TestPartition.await(() -> partition.ledger(R1).applied().size() == 2);
     assertThat(partition.ledger(R1).applied()).containsExactly("ticket", "timer");

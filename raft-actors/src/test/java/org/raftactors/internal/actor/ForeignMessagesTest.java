@@ -7,9 +7,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.Heartbeat;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /** Messages of other clusters, partitions and generations must not reach the core. */
 class ForeignMessagesTest {

@@ -18,10 +18,10 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.SnapshotReader;
-import org.raftactors.StartProgress;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.actor.machine.StartProgress;
 
 /** A replica takes part in its partition while its state machine is not there yet. */
 @Tag("long")

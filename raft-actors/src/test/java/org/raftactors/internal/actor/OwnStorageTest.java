@@ -2,9 +2,9 @@ package org.raftactors.internal.actor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.internal.actor.HostedClient.HOUR;
-import static org.raftactors.internal.actor.HostedClient.body;
-import static org.raftactors.internal.actor.HostedClient.text;
+import static org.raftactors.internal.actor.ExactlyOnceClient.HOUR;
+import static org.raftactors.internal.actor.ExactlyOnceClient.body;
+import static org.raftactors.internal.actor.ExactlyOnceClient.text;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,14 +22,14 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry.Once;
-import org.raftactors.core.hosted.Id;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.StoredLedger.Database;
-import org.raftactors.snapshot.ReadOnlySnapshots;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Once;
+import org.raftactors.internal.core.once.Id;
 
 /** A state machine with storage of its own: without its snapshots, and with atomic batches. */
 @SuppressWarnings("NullAway.Init") // each test creates its partition
@@ -47,13 +47,16 @@ class OwnStorageTest {
   @TempDir private Path directory;
   private volatile Database database = new Database();
   private TestPartition partition;
-  private HostedClient client;
+  private ExactlyOnceClient client;
 
   private void create(int replicas) {
     partition =
         new TestPartition(
-            kit, replicas, HostedClient.settings(directory, 1), () -> new StoredLedger(database));
-    client = new HostedClient(kit, partition);
+            kit,
+            replicas,
+            ExactlyOnceClient.settings(directory, 1),
+            () -> new StoredLedger(database));
+    client = new ExactlyOnceClient(kit, partition);
     start(ONE);
   }
 
@@ -94,7 +97,7 @@ class OwnStorageTest {
   }
 
   @Test
-  void snapshots_areNeeded_onceAHostedEntryIsCompacted() throws IOException {
+  void snapshots_areNeeded_onceAnExactlyOnceEntryIsCompacted() throws IOException {
     create(1);
     compact(ONE);
     assertThat(startsWithoutSnapshots(ONE)).isTrue();
@@ -110,7 +113,7 @@ class OwnStorageTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("long")
-  void receivedSnapshot_isNeeded_ifItHasHostedState(boolean hosted) throws IOException {
+  void receivedSnapshot_isNeeded_ifItHasExactlyOnceState(boolean hosted) throws IOException {
     create(3);
     database = new Database();
     start(TWO);

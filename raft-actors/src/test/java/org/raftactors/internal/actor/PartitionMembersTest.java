@@ -18,10 +18,10 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.Rejection;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /** Members come and go while the others work; all messages go through bytes. */
 @Tag("long")
@@ -33,7 +33,7 @@ class PartitionMembersTest {
           """
           pekko.actor.serialize-messages = on
           pekko.actor.no-serialization-verification-needed-class-prefix =
-            ["org.apache.pekko.", "org.raftactors.internal.actor.", "org.raftactors.snapshot.",
+            ["org.apache.pekko.", "org.raftactors.internal.actor.", "org.raftactors.internal.commands.snapshot.",
              "org.raftactors.internal.actor.log.JournalWriter"]
           """);
 

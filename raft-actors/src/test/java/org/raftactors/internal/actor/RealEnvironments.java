@@ -4,15 +4,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.DecodingPace;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.actor.machine.Tenancies;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotLimits;
 
 /** Makes environments for replicas in this JVM, outside of any simulation. */
 final class RealEnvironments {

@@ -34,19 +34,19 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.StateSize;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.StateSize;
 import org.raftactors.testkit.InMemorySnapshots;
 
 /** Real replicas with a state whose storage is only a cache, and may fail. */
@@ -437,7 +437,7 @@ class RebuildableStateTest {
     }
   }
 
-  /** The damage lies after the hosted state, so only reading the whole snapshot finds it. */
+  /** The damage lies after the exactly-once state, so only reading the whole snapshot finds it. */
   @Test
   void parent_keepsItsStateAfterSplit_whenItsSnapshotIsDamaged() throws IOException {
     try (ReshapingCluster cluster = filled(1)) {

@@ -2,9 +2,9 @@ package org.raftactors.internal.actor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.internal.actor.HostedClient.HOUR;
-import static org.raftactors.internal.actor.HostedClient.body;
-import static org.raftactors.internal.actor.HostedClient.text;
+import static org.raftactors.internal.actor.ExactlyOnceClient.HOUR;
+import static org.raftactors.internal.actor.ExactlyOnceClient.body;
+import static org.raftactors.internal.actor.ExactlyOnceClient.text;
 
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -19,28 +19,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.KeySpace;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedEntry.Decide;
-import org.raftactors.core.hosted.HostedEntry.Numbered;
-import org.raftactors.core.hosted.HostedEntry.Once;
-import org.raftactors.core.hosted.HostedEntry.Plain;
-import org.raftactors.core.hosted.HostedEntry.Prepare;
-import org.raftactors.core.hosted.HostedEntry.SetTimer;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.apply.RefusedEntries;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Decide;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Numbered;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Once;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Plain;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Prepare;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.SetTimer;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.LaneId;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Refusal;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A state machine refuses commands for keys that its partition does not own. */
 @Tag("long")
@@ -53,14 +53,14 @@ class RefusedCommandsTest {
 
   private final KeyedLedger.Storage storage = new KeyedLedger.Storage();
   private TestPartition partition;
-  private HostedClient client;
+  private ExactlyOnceClient client;
 
   @BeforeEach
   void start(@TempDir Path directory) {
     partition =
         new TestPartition(
-            kit, 1, HostedClient.settings(directory, 1000), () -> new KeyedLedger(storage));
-    client = new HostedClient(kit, partition);
+            kit, 1, ExactlyOnceClient.settings(directory, 1000), () -> new KeyedLedger(storage));
+    client = new ExactlyOnceClient(kit, partition);
     partition.start(ONE);
     partition.commit("a");
   }
@@ -83,7 +83,7 @@ class RefusedCommandsTest {
     probe.expectMessageClass(SnapshotResult.Taken.class, TestPartition.CEILING);
   }
 
-  private void assertRefused(HostedEntry entry) {
+  private void assertRefused(ExactlyOnceEntry entry) {
     assertThat(Refusal.of(client.send(entry))).as("%s", entry).isEqualTo(REASON);
   }
 
@@ -135,7 +135,7 @@ class RefusedCommandsTest {
   void retry_getsTheSameRefusal_whenTheReplicaRestarts(boolean withSnapshot) {
     LaneId lane = client.open();
     client.send(new Prepare(5, ID, HOUR, HOUR, body("foreign")));
-    List<HostedEntry> requests =
+    List<ExactlyOnceEntry> requests =
         List.of(
             new Once(5, ID, 7, HOUR, body("foreign")),
             new Numbered(5, lane, 1, 0, 0, body("foreign")),
@@ -181,7 +181,7 @@ class RefusedCommandsTest {
 
     client.awaitState(ONE, "a,b");
     assertThat(counters.refusedEntries()).isEqualTo(before + 1);
-    assertThat(text(client.send(new HostedEntry.CancelTimer(5, ID, new Id(3, 3), HOUR))))
+    assertThat(text(client.send(new ExactlyOnceEntry.CancelTimer(5, ID, new Id(3, 3), HOUR))))
         .isEqualTo("ABSENT");
   }
 }

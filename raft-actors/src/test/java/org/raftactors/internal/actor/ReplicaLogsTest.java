@@ -22,14 +22,14 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.Role;
 import org.raftactors.TransferLeadership;
-import org.raftactors.core.Effect;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 import org.slf4j.LoggerFactory;
 
 /** The lines that replicas log, and those that they must not. */

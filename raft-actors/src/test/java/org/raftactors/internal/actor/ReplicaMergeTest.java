@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
-import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.testkit.InMemorySnapshots;
 
@@ -115,7 +115,7 @@ class ReplicaMergeTest {
 
       assertMerged(cluster, node);
       await(() -> node.status(1).snapshotGeneration() == 3);
-      assertThat(ForeignSnapshot.open("newest", node.snapshot(1)).hostedState(0).range())
+      assertThat(ForeignSnapshot.open("newest", node.snapshot(1)).exactlyOnceState(0).range())
           .contains(new Span(2, 0, -1));
     }
   }
@@ -178,19 +178,19 @@ class ReplicaMergeTest {
   void timer_firesAtTheSurvivor_ifItBecameDueBehindTheSeal() throws IOException {
     try (ReshapingCluster cluster = filled(1, false)) {
       ReshapingNode node = cluster.node(1);
-      long due = System.currentTimeMillis() + HostedClient.HOUR;
+      long due = System.currentTimeMillis() + ExactlyOnceClient.HOUR;
       Id id = new Id(7, 7);
       cluster.send(
           2,
           1,
-          new HostedEntry.SetTimer(
+          new ExactlyOnceEntry.SetTimer(
               ReshapingCluster.SPACE.position(TAKEN),
               id,
               id,
-              HostedClient.HOUR,
+              ExactlyOnceClient.HOUR,
               due,
               0,
-              HostedClient.body(TAKEN)));
+              ExactlyOnceClient.body(TAKEN)));
       seal(cluster);
       node.stage(SOURCE, node.snapshot(2));
       cluster.reshape(1, 1, 3, new Attachment.Absorb(1, 2, 2, SECOND, due));

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ProposalResult;
-import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.support.loop.Loops;
-import org.raftactors.testkit.actors.LaneExecutor;
+import org.raftactors.testkit.internal.actors.LaneExecutor;
 
 /** A replica on a loop starts a write without a message to itself, if its mailbox is empty. */
 class ReplicaOnLoopTest {

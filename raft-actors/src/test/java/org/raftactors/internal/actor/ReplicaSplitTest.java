@@ -23,9 +23,9 @@ import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.WrongGeneration;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
-import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
 
 /** A split at real replicas, with a crash behind each step. */
 class ReplicaSplitTest {
@@ -77,7 +77,7 @@ class ReplicaSplitTest {
   }
 
   private static Optional<Span> rangeOf(ReshapingNode node, long partition) throws IOException {
-    return ForeignSnapshot.open("newest", node.snapshot(partition)).hostedState(0).range();
+    return ForeignSnapshot.open("newest", node.snapshot(partition)).exactlyOnceState(0).range();
   }
 
   @ParameterizedTest

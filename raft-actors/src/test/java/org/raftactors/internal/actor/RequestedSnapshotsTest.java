@@ -21,7 +21,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.Snapshots;
 
 /** Snapshots on request, of real replicas: each request gets one answer, whatever happens. */
 class RequestedSnapshotsTest {
@@ -32,7 +32,7 @@ class RequestedSnapshotsTest {
           """
           pekko.actor.serialize-messages = on
           pekko.actor.no-serialization-verification-needed-class-prefix =
-            ["org.apache.pekko.", "org.raftactors.internal.actor.", "org.raftactors.snapshot."]
+            ["org.apache.pekko.", "org.raftactors.internal.actor.", "org.raftactors.internal.commands.snapshot."]
           """);
 
   private static CompletionStage<SnapshotResult> ask(

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionId;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.reshape.Attachment;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.monitoring.WriteAlarms;
-import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** Splits and merges pass a difference in the written state on, and do not hide it. */
@@ -33,7 +33,7 @@ class ReshapedWriteDigestTest {
   }
 
   private static WriteDigest writesIn(SnapshotStore.Content snapshot) throws IOException {
-    return ForeignSnapshot.open("newest", snapshot).hostedState(0).writes();
+    return ForeignSnapshot.open("newest", snapshot).exactlyOnceState(0).writes();
   }
 
   @Test
@@ -45,8 +45,12 @@ class ReshapedWriteDigestTest {
               .send(
                   1,
                   1,
-                  new HostedEntry.Once(
-                      5, new Id(1, 1), 0, HostedClient.HOUR, HostedClient.body("differing")))
+                  new ExactlyOnceEntry.Once(
+                      5,
+                      new Id(1, 1),
+                      0,
+                      ExactlyOnceClient.HOUR,
+                      ExactlyOnceClient.body("differing")))
               .index();
 
       cluster.nodes.forEach(node -> node.startsChildren = false);

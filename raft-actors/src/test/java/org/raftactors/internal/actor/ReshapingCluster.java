@@ -15,23 +15,23 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.HostedResult;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.Reshape;
-import org.raftactors.ReshapeResult;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.ReshapeResult;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Nodes with the partitions 1 and 2. The first splits off the third, or absorbs the second. */
 final class ReshapingCluster implements AutoCloseable {
@@ -97,26 +97,26 @@ final class ReshapingCluster implements AutoCloseable {
 
   /** Counts a key, once for each request id, and returns the result. */
   String count(long partition, long generation, String key, long request) {
-    return HostedClient.text(
+    return ExactlyOnceClient.text(
         send(
             partition,
             generation,
-            new HostedEntry.Once(
+            new ExactlyOnceEntry.Once(
                 SPACE.position(key),
                 new Id(0, request),
                 0,
-                HostedClient.HOUR,
-                HostedClient.body(key))));
+                ExactlyOnceClient.HOUR,
+                ExactlyOnceClient.body(key))));
   }
 
-  Outcome send(long partition, long generation, HostedEntry entry) {
-    ProposeHosted request =
-        new ProposeHosted(1, List.of(Payload.of(entry.encode())), kit.system().ignoreRef());
+  Outcome send(long partition, long generation, ExactlyOnceEntry entry) {
+    ProposeExactlyOnce request =
+        new ProposeExactlyOnce(1, List.of(Payload.of(entry.encode())), kit.system().ignoreRef());
     return atAnyReplica(
         partition,
         replica ->
             this.<Object>ask(replica, replyTo -> request.fenced(generation, replyTo))
-                        instanceof HostedResult answer
+                        instanceof ExactlyOnceResult answer
                     && answer.results().get(0) instanceof ProposalResult.Committed<byte[]> committed
                 ? Optional.of(Outcome.decode(committed.result()))
                 : Optional.empty());

@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.Describe;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
@@ -24,23 +23,24 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.commands.reshape.SourceStaged;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.util.KeptJournals;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.Snapshots;
 
 /** Plays the node for replicas that split and merge. A test can withhold each of its steps. */
 final class ReshapingNode {

@@ -20,10 +20,10 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /** Answers of a replica while it reads its log, and its state when it is done. */
 @Tag("long")

@@ -13,7 +13,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.TransferLeadership;
-import org.raftactors.core.TransferOutcome;
+import org.raftactors.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 

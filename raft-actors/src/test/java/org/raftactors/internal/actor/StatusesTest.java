@@ -9,13 +9,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.CoreStatus;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.HardState;
+import org.raftactors.internal.core.CoreStatus;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.write.HardState;
 
 /** Members as a status shows them. */
 class StatusesTest {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.write.Written;
 
 /** A power cut destroys the last write of a log, whose entry the state machine has stored. */
 class StorageAheadOfLogTest {

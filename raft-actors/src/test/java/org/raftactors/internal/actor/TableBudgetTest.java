@@ -2,8 +2,8 @@ package org.raftactors.internal.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.internal.actor.HostedClient.body;
-import static org.raftactors.internal.actor.HostedClient.text;
+import static org.raftactors.internal.actor.ExactlyOnceClient.body;
+import static org.raftactors.internal.actor.ExactlyOnceClient.text;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,42 +20,42 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.Codecs;
 import org.raftactors.Describe;
-import org.raftactors.HostedResult;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedEntry.CancelTimer;
-import org.raftactors.core.hosted.HostedEntry.Close;
-import org.raftactors.core.hosted.HostedEntry.Decide;
-import org.raftactors.core.hosted.HostedEntry.Once;
-import org.raftactors.core.hosted.HostedEntry.Open;
-import org.raftactors.core.hosted.HostedEntry.Prepare;
-import org.raftactors.core.hosted.HostedEntry.SetTimer;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.TableUsage;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.CancelTimer;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Close;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Decide;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Once;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Open;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.Prepare;
+import org.raftactors.internal.core.once.ExactlyOnceEntry.SetTimer;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.LaneId;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.TableUsage;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.memory.TableBudget;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.TableBudget;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /** The budget and the expiry of a lone replica's table, with clocks that the test moves. */
 @Tag("long")
@@ -142,13 +142,13 @@ class TableBudgetTest {
   }
 
   private ProposalResult<byte[]> send(byte[] entry) {
-    TestProbe<HostedResult> probe = kit.createTestProbe();
-    replica.tell(new ProposeHosted(7, List.of(Payload.of(entry)), probe.ref()));
+    TestProbe<ExactlyOnceResult> probe = kit.createTestProbe();
+    replica.tell(new ProposeExactlyOnce(7, List.of(Payload.of(entry)), probe.ref()));
     return probe.receiveMessage(TestPartition.CEILING).results().get(0);
   }
 
   /** Returns the result, the kind of the outcome, or the cause of the rejection. */
-  private String answer(HostedEntry entry) {
+  private String answer(ExactlyOnceEntry entry) {
     ProposalResult<byte[]> result = send(entry.encode());
     return result instanceof ProposalResult.Committed<byte[]> committed
         ? text(Outcome.decode(committed.result()))
@@ -186,7 +186,7 @@ class TableBudgetTest {
   private void awaitEntryAfter(long millis) {
     long committed = status().commitIndex();
     skip(millis);
-    skip(HostedTable.MAX_STEP_MILLIS);
+    skip(ExactlyOnceTable.MAX_STEP_MILLIS);
     await()
         .pollInterval(Duration.ofMillis(2))
         .atMost(TestPartition.CEILING)
@@ -202,7 +202,7 @@ class TableBudgetTest {
     fill();
 
     long committed = status().commitIndex();
-    for (HostedEntry entry :
+    for (ExactlyOnceEntry entry :
         List.of(
             payment(0),
             new Open(KEEP),
@@ -242,11 +242,11 @@ class TableBudgetTest {
   @Test
   void id_expiresStepByStep_whileAnOlderReleaseMayReadTheLog() {
     thirdRelease = false;
-    answer(new Once(0, new Id(1, 1), 0, 6 * HostedTable.MAX_STEP_MILLIS, body("pay")));
+    answer(new Once(0, new Id(1, 1), 0, 6 * ExactlyOnceTable.MAX_STEP_MILLIS, body("pay")));
     awaitEntryAfter(KEEP);
     assertThat(budget.usage().ids()).isEqualTo(1);
     for (int step = 0; step < 5 && budget.usage().ids() > 0; step++) {
-      awaitEntryAfter(HostedTable.MAX_STEP_MILLIS + 1_000);
+      awaitEntryAfter(ExactlyOnceTable.MAX_STEP_MILLIS + 1_000);
     }
     assertThat(budget.usage().ids()).isZero();
   }

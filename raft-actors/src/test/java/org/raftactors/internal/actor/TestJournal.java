@@ -2,9 +2,9 @@ package org.raftactors.internal.actor;
 
 import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.raftactors.testkit.actors.JournalStore;
-import org.raftactors.testkit.actors.SimulatedJournal;
-import org.raftactors.testkit.actors.SimulatedReadJournal;
+import org.raftactors.testkit.internal.actors.JournalStore;
+import org.raftactors.testkit.internal.actors.SimulatedJournal;
+import org.raftactors.testkit.internal.actors.SimulatedReadJournal;
 
 /** The simulator's journal over {@link TestStore}, for tests in real time. */
 public final class TestJournal extends SimulatedJournal {

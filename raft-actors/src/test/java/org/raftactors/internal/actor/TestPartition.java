@@ -53,17 +53,17 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.Role;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.util.KeptJournals;
-import org.raftactors.snapshot.SnapshotLimits;
 
 /** Replicas of one partition in one actor system, connected by nothing but their references. */
 public final class TestPartition {

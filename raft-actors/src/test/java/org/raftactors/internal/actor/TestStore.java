@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.testkit.actors.JournalStore;
+import org.raftactors.testkit.internal.actors.JournalStore;
 
 /**
  * One persistent actor's events in memory, as bytes, with an order in which operations happen: each

@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
-import org.raftactors.BatchResults;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.actor.machine.ShellMessage;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /**
  * A replica whose state machine does not serve leaves leadership to one whose does, and says so.

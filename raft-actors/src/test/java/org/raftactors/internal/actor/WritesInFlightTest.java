@@ -25,8 +25,8 @@ import org.raftactors.Propose;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.core.write.Written;
 
 /** A replica does everything but the next write while its journal is busy. */
 @Tag("long")

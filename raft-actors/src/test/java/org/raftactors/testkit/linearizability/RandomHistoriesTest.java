@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 /** Histories of a simulated register, as they are and with one answer falsified. */
 @Tag("long")

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterModel;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 /**
  * A register in a simulated world: every operation takes effect at one moment between its

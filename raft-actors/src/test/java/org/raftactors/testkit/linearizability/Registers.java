@@ -3,6 +3,9 @@ package org.raftactors.testkit.linearizability;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterModel;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 /** Writes down histories of one register, for people to read. */
 final class Registers {

@@ -19,7 +19,9 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.UUID;
-import org.raftactors.testkit.actors.EventQueue;
+import org.raftactors.Role;
+import org.raftactors.TransferOutcome;
+import org.raftactors.testkit.internal.actors.EventQueue;
 
 /** No clock, no thread, no file, no hash order: the same seed plays the same schedule. */
 @AnalyzeClasses(
@@ -47,8 +49,10 @@ class RepeatableSchedulesTest {
           .onlyDependOnClassesThat(
               resideInAnyPackage(
                       SIMULATION,
-                      "org.raftactors.core..",
+                      "org.raftactors.internal.core..",
+                      "org.raftactors.core.membership",
                       "org.raftactors.testkit.linearizability",
+                      "org.raftactors.testkit.internal.linearizability",
                       "java.lang",
                       "java.lang.invoke", // what lambdas and records are compiled to
                       "java.lang.runtime",
@@ -57,7 +61,7 @@ class RepeatableSchedulesTest {
                       "java.util.random",
                       "java.util.stream",
                       "org.jspecify.annotations")
-                  .or(belongToAnyOf(EventQueue.class))
+                  .or(belongToAnyOf(EventQueue.class, Role.class, TransferOutcome.class))
                   .and(not(assignableTo(HashMap.class)))
                   .and(not(assignableTo(HashSet.class)))
                   .and(not(assignableTo(IdentityHashMap.class)))

@@ -3,7 +3,7 @@ package org.raftactors.testkit.simulation;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.invariant.InvariantViolation;
+import org.raftactors.internal.core.invariant.InvariantViolation;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
 import org.raftactors.testkit.simulation.plan.Plan;

@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.Flow;
 import org.raftactors.http.Connections.Connection;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * Sends the parts of a body, each when the last has been written. The reply ends its connection,

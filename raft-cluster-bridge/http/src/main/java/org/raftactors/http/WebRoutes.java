@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.cluster.WebReply;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -5,9 +5,9 @@ import java.util.function.DoubleSupplier;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.internal.client.ClientCounters;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Histogram;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Histogram;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Meters of the outcomes that the node's clients give to the application. */
 final class ClientMeters {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.raftactors.monitoring.Histogram;
+import org.raftactors.internal.support.monitoring.Histogram;
 
 /**
  * Carries the growth of a histogram over to a meter, since Micrometer takes single values only.

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import org.raftactors.monitoring.JournalSample;
+import org.raftactors.internal.support.monitoring.JournalSample;
 
 /** Meters of the replicated journal for Pekko Persistence. They are 0 if it is not in use. */
 final class JournalMeters {

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import org.raftactors.monitoring.Histogram;
+import org.raftactors.internal.support.monitoring.Histogram;
 
 /** Meters with common tags, which are removed together. Used under the lock of the binder. */
 final class Meters {

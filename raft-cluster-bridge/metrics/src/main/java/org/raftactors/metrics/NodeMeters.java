@@ -15,10 +15,10 @@ import org.raftactors.cluster.internal.support.storage.StorageSettings;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
+import org.raftactors.internal.support.security.NodeSecurity;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.raftactors.security.NodeSecurity;
 
 /** All meters of one node in one registry. Used under the lock of the binder. */
 final class NodeMeters {

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 
 /** The delay of each projection that a process runs or hears of. Thread-safe. */
 final class ProjectionMeters {

@@ -3,9 +3,9 @@ package org.raftactors.metrics;
 import java.util.List;
 import java.util.Map;
 import org.raftactors.RejectReason;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * Counters and histograms over all replicas of a node, also those that have left.

@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.Threads;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

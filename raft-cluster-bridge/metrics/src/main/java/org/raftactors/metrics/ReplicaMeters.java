@@ -14,13 +14,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
-import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.Vitals;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /**
  * Meters of each replica, of each follower of a leader, and their sums over the node. In a large

@@ -10,7 +10,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * Gives the meters of a process and of its JVM in the text format of Prometheus. Its registry is

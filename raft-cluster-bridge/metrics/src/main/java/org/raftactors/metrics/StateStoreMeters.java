@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.StateStoreSample;
-import org.raftactors.monitoring.StateStoreSample.Condition;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.StateStoreSample;
+import org.raftactors.internal.support.monitoring.StateStoreSample.Condition;
 
 /** Meters of the database that holds the rows of state machines. They are 0 if there is none. */
 final class StateStoreMeters {

@@ -1,10 +1,10 @@
 package org.raftactors.metrics;
 
 import java.util.List;
-import org.raftactors.monitoring.Histogram;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.internal.support.monitoring.Histogram;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 
 /** Meters of the node's store and of its disk. None of them does I/O. */
 final class StoreMeters {

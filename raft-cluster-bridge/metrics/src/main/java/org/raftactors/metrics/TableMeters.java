@@ -1,7 +1,7 @@
 package org.raftactors.metrics;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.monitoring.TableBudget;
+import org.raftactors.internal.support.memory.TableBudget;
 
 /** The request ids, tickets, timers and sessions of all replicas of a node, and their limits. */
 final class TableMeters {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.raftactors.monitoring.JournalSample;
+import org.raftactors.internal.support.monitoring.JournalSample;
 
 class JournalMetersTest {
 

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
-import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.Vitals;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 class ReplicaMetersTest {
 

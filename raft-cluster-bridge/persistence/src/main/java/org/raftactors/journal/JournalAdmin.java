@@ -3,7 +3,7 @@ package org.raftactors.journal;
 import com.typesafe.config.ConfigFactory;
 import java.io.PrintStream;
 import java.util.List;
-import org.raftactors.journal.admin.JournalTool;
+import org.raftactors.journal.internal.admin.JournalTool;
 
 /**
  * The command line for operators of the replicated journal. It has all commands of the operators'

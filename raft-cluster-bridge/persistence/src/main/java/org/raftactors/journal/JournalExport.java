@@ -3,7 +3,7 @@ package org.raftactors.journal;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.raftactors.journal.moving.Move;
+import org.raftactors.journal.internal.moving.Move;
 
 /**
  * Copies the events, newest snapshots and durable states of the replicated journal to other

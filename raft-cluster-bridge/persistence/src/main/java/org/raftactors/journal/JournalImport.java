@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.journal.moving.Move;
+import org.raftactors.journal.internal.moving.Move;
 
 /**
  * Copies the events, newest snapshots and durable states of other plugins into the replicated

@@ -3,7 +3,7 @@ package org.raftactors.journal;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.persistence.query.Offset;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * What an import or an export has copied and compared, so far or in the end. The <em>source</em> is
@@ -14,8 +14,8 @@ import org.raftactors.monitoring.LogText;
  * numbers, the manifests, and a checksum of each event, snapshot and state, but neither times nor
  * tags. If a serializer writes equal objects differently, the objects are compared with {@code
  * equals}. The run also replays each side from the snapshot on, as a recovering entity does, and
- * demands the same events from both. The logger {@code org.raftactors.journal.moving.Move} gets the
- * progress and the report.
+ * demands the same events from both. The logger {@code org.raftactors.journal.internal.moving.Move}
+ * gets the progress and the report.
  *
  * @param ids the number of ids in this run; an id with events and a durable state counts twice
  * @param idsDone the number of those ids that have been handled, with or without a problem

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.journal.moving.Plugins;
+import org.raftactors.journal.internal.moving.Plugins;
 
 /**
  * Names the plugins that a {@link JournalImport} reads, or that a {@link JournalExport} writes. The

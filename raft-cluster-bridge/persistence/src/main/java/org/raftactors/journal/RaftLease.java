@@ -12,10 +12,10 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NamedApplication;
-import org.raftactors.journal.connection.Leases;
-import org.raftactors.journal.lease.CoordinatorLease;
-import org.raftactors.journal.lease.LeaseHolder;
-import org.raftactors.journal.lease.LeaseMachine;
+import org.raftactors.journal.internal.connection.Leases;
+import org.raftactors.journal.internal.lease.CoordinatorLease;
+import org.raftactors.journal.internal.lease.LeaseHolder;
+import org.raftactors.journal.internal.lease.LeaseMachine;
 
 /**
  * A lease of Pekko Coordination that a Raft cluster grants. Cluster Singleton and Cluster Sharding

@@ -3,10 +3,10 @@ package org.raftactors.journal;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NamedApplication;
-import org.raftactors.journal.connection.JournalSettings;
-import org.raftactors.journal.connection.Modes;
-import org.raftactors.journal.lease.LeaseMachine;
-import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.internal.connection.JournalSettings;
+import org.raftactors.journal.internal.connection.Modes;
+import org.raftactors.journal.internal.lease.LeaseMachine;
+import org.raftactors.journal.internal.machine.JournalMachine;
 import org.raftactors.state.StateStore;
 
 /**

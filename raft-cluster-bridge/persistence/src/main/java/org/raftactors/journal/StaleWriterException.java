@@ -1,7 +1,7 @@
 package org.raftactors.journal;
 
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * A write or a deletion was refused, because its entity has missed the writes of another instance
@@ -39,7 +39,14 @@ public final class StaleWriterException extends JournalException {
     super(message, null);
   }
 
-  /** Makes the exception for a deletion by an instance that has seen the events up to a number. */
+  /**
+   * Makes the exception for a deletion by an instance that has not seen all events.
+   *
+   * @param persistenceId of the entity
+   * @param seen the last number that the instance has seen
+   * @param stored the last number in the journal
+   * @return the exception
+   */
   @InternalApi
   public static StaleWriterException ofDeletion(String persistenceId, long seen, long stored) {
     return new StaleWriterException(

@@ -10,10 +10,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.RaftApplication;
-import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.internal.machine.JournalMachine;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** A node in the wrong mode does not start, and changes nothing. */
 @Tag("release")

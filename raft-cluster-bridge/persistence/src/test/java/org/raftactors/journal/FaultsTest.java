@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
-import org.raftactors.monitoring.Monitor;
 
 /** Each fault of the nodes gives a clear error or none, and loses no acknowledged event. */
 @Tag("release")

@@ -17,14 +17,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.cluster.internal.client.BackgroundRequest;
 import org.raftactors.internal.actor.machine.Timeless;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.JournalSample;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ShellWord;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.internal.support.process.Threads;
+import org.raftactors.internal.support.util.KeySpace;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 @ArchTag("long")
 @AnalyzeClasses(
@@ -65,13 +71,14 @@ class JournalArchitectureTest {
   static final ArchRule theStateMachineKnowsNeitherActorsNorThePlugins =
       noClasses()
           .that()
-          .resideInAPackage(MODULE + ".machine")
+          .resideInAPackage(MODULE + ".internal.machine")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
               "org.apache.pekko.actor..",
               "org.apache.pekko.persistence..",
-              MODULE + ".connection",
+              MODULE + ".internal.connection",
+              MODULE + ".internal.writing",
               MODULE + ".plugin");
 
   private static boolean isOfAnotherModule(JavaClass type) {
@@ -82,6 +89,8 @@ class JournalArchitectureTest {
   /**
    * A {@link StepBound}, a {@link Feature}, {@link LogText}, {@link LastingProblems} and the check
    * of {@link Versions} give no access to a module. {@link UnrecordedRows} exists for the journal.
+   * The other types report its figures, mark its own requests, place its keys and supply its
+   * threads.
    */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
@@ -89,6 +98,12 @@ class JournalArchitectureTest {
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
         && !type.isEquivalentTo(UnrecordedRows.class)
+        && !type.isEquivalentTo(BackgroundRequest.class)
+        && !type.isEquivalentTo(JournalSample.class)
+        && !type.isEquivalentTo(Monitor.class)
+        && !type.isEquivalentTo(KeySpace.class)
+        && !type.isEquivalentTo(OwnActors.class)
+        && !type.isEquivalentTo(Threads.class)
         && !type.isEquivalentTo(StepBound.class)
         && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)

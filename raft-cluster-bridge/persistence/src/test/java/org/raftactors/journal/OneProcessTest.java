@@ -31,15 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.Certificates;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.JournalMachine;
 import org.raftactors.journal.testing.Entity;
-import org.raftactors.state.store.UnrecordedRows;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.state.internal.store.UnrecordedRows;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** An application on one process, as a developer or a test runs it. */
 @Tag("release")

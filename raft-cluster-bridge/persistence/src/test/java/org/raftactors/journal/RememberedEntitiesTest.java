@@ -26,9 +26,9 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.internal.support.monitoring.JournalSample;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.journal.testing.JournalNodes;
-import org.raftactors.monitoring.JournalSample;
-import org.raftactors.monitoring.Monitor;
 
 /** Cluster Sharding starts all its entities at once, and keeps their ids in the journal, too. */
 @Tag("release")

@@ -23,7 +23,7 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.statements.Cells.Edit;
 import org.raftactors.statements.Cells.Kind;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * A node and its runner share a heap of 256 MiB, and die in the middle of a rebuild. {@code

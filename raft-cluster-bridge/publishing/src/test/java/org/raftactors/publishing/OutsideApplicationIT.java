@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Builds and runs applications that know the library only from the published folder. Their local
@@ -92,7 +92,7 @@ class OutsideApplicationIT {
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     String jar = "raft-cluster-state-" + property("raft.version") + ".jar";
     assertThat(application.resolve("target/lib").resolve(jar))
-        .hasSameBinaryContentAs(PROJECT.resolve("raft-cluster-bridge/state/target").resolve(jar));
+        .hasSameBinaryContentAs(PROJECT.resolve("raft-actors/state/target").resolve(jar));
   }
 
   @Test

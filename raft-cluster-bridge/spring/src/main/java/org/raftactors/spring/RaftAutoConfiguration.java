@@ -1,5 +1,6 @@
 package org.raftactors.spring;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Import;
 
@@ -14,6 +15,7 @@ import org.springframework.context.annotation.Import;
  */
 @AutoConfiguration
 @Import({NodeBeans.class, WebBeans.class})
+@InternalApi
 public final class RaftAutoConfiguration {
 
   RaftAutoConfiguration() {}

@@ -2,7 +2,7 @@ package org.raftactors.spring;
 
 import java.util.function.Supplier;
 import org.raftactors.cluster.internal.support.storage.PassingFailure;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

@@ -40,7 +40,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.spring.Tally.Add;
 import org.raftactors.spring.Tally.Sum;
 import org.raftactors.state.StateStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ExitCodeEvent;
 import org.springframework.boot.SpringApplication;

@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.internal.support.pekko.Internals;
 import org.raftactors.internal.support.loop.Loops;
 
 /**

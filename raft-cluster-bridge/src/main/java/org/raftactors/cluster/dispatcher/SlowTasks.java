@@ -3,7 +3,7 @@ package org.raftactors.cluster.dispatcher;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.internal.support.pekko.Internals;
 
 /**
  * Finds the mailboxes that are too slow for a loop. Pekko submits the same task for each turn of a

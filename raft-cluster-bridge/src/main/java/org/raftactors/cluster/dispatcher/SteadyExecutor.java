@@ -11,9 +11,9 @@ import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.raftactors.cluster.internal.support.pekko.Internals;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.process.Threads;
 

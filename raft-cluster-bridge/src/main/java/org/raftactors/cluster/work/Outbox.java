@@ -29,10 +29,10 @@ import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.codec.bounded.ValueTooLargeException;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 
 /**
  * A part of a state machine that sends messages from one key to another, even across partitions.
@@ -285,7 +285,7 @@ public final class Outbox<M, A> {
         step instanceof Settle settle ? settle(context, settle.receipt()) : new Ignored());
   }
 
-  private static OutboxPacket answer(List<org.raftactors.core.post.Letter> letters) {
+  private static OutboxPacket answer(List<org.raftactors.internal.core.post.Letter> letters) {
     return OutboxPacket.of(new Audit(new Packet(Packet.Kind.ANSWER, letters)));
   }
 

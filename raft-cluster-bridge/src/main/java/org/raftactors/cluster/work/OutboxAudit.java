@@ -9,9 +9,9 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.work.OutboxFormat.Bytes;
 import org.raftactors.cluster.work.OutboxFormat.Pair;
 import org.raftactors.cluster.work.OutboxFormat.Receipt;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Shows an outbox to the audit that also serves messages on disk. An outbox has no hash over all

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.raftactors.Codec;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /**
  * What an outbox stores and exchanges with its relay. Numbers are big-endian. A text is written by

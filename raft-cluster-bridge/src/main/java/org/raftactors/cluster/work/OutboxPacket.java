@@ -12,7 +12,7 @@ import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * A command, query or result that an {@link OutboxRelay} exchanges with an {@link Outbox}. An

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.work.Outbox.Sent;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The bytes, bounds and repair of an outbox, and the sweeps of its relay, without a cluster. */
 class OutboxTest {

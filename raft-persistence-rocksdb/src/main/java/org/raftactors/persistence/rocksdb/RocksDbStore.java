@@ -9,6 +9,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /**
  * An open store: a data directory with a RocksDB database and, by default, the segment files of the
@@ -124,9 +127,10 @@ public interface RocksDbStore {
   /**
    * Tells whether the end of the log could not be read and was cut off. A power cut leaves such an
    * end of the write that it interrupted; but one that was acknowledged and damaged later looks the
-   * same. It is one write at most, and none that had the hint {@link RocksDbWriteHints#MARKED}.
-   * Whoever promised something on the strength of this store gets from others what may be missing,
-   * and then calls {@link #trustEnd}. Remembered over restarts. No I/O.
+   * same. It is one write at most, and none that had the hint {@link
+   * org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints#MARKED}. Whoever promised
+   * something on the strength of this store gets from others what may be missing, and then calls
+   * {@link #trustEnd}. Remembered over restarts. No I/O.
    *
    * <p>The store keeps the unreadable batch in a file {@code *.log.unreadable}. A Raft Actors node
    * calls {@code trustEnd} by itself. A last batch that is merely incomplete is normal after a
@@ -153,6 +157,7 @@ public interface RocksDbStore {
    *
    * @return the damage by persistence id; empty if none is known
    */
+  @InternalApi
   Map<String, JournalDamage> damages();
 
   /**
@@ -161,6 +166,7 @@ public interface RocksDbStore {
    * @param persistenceId persistence id of the data
    * @return the damage, if any is known
    */
+  @InternalApi
   Optional<JournalDamage> damage(String persistenceId);
 
   /**
@@ -212,5 +218,6 @@ public interface RocksDbStore {
    *
    * @return figures of this moment
    */
+  @InternalApi
   RocksDbCounters counters();
 }

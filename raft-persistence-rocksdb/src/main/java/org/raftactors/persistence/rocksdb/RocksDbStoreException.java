@@ -2,7 +2,9 @@ package org.raftactors.persistence.rocksdb;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /**
  * An operation of the store has failed. The message names the directory or the setting, the cause,
@@ -83,6 +85,7 @@ public final class RocksDbStoreException extends RuntimeException {
    * @param verdict verdict on the store as a whole, or null
    * @param damage damage of one persistence id, or null
    */
+  @InternalApi
   public RocksDbStoreException(
       Reason reason,
       @Nullable Path directory,
@@ -129,6 +132,7 @@ public final class RocksDbStoreException extends RuntimeException {
    *
    * @return the damage, if the failure is damage in one journal
    */
+  @InternalApi
   public Optional<JournalDamage> damage() {
     return Optional.ofNullable(damage);
   }

@@ -2,6 +2,7 @@ package org.raftactors.persistence.rocksdb;
 
 import java.time.Duration;
 import java.util.Map;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /**
  * The findings of a scrub.

@@ -15,7 +15,7 @@ public enum StorePressure {
   /**
    * Less than half of it is free: the store refuses writes with {@link
    * RocksDbStoreException.Reason#NO_SPACE}, except those with the hint {@link
-   * RocksDbWriteHints#RESERVED}.
+   * org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints#RESERVED}.
    */
   RESERVED_ONLY,
   /** A write or an opening has failed for lack of space: all are refused until there is some. */

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.Explanation;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.examples.sharding.Orders.Order;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.CutDetector;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Three guests and five members without a node, with the settings that the manual shows. */
 @Tag("release")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * Follows the manual's steps for Kubernetes, with local processes in place of the containers,

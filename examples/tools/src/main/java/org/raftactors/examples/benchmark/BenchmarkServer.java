@@ -28,17 +28,17 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.Role;
 import org.raftactors.TransferLeadership;
+import org.raftactors.TransferOutcome;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
-import org.raftactors.core.Role;
-import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 /** One node of the benchmark. */

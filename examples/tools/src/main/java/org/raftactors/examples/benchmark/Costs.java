@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 
 /**
  * Counts the work of a node's process since its start. Unlike times, these counts hardly depend on

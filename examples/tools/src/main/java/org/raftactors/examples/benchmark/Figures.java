@@ -3,7 +3,7 @@ package org.raftactors.examples.benchmark;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 
 /**
  * Counters of a node since its start.

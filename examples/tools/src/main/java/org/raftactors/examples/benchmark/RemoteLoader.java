@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /** A process that makes its load through a client without a replica. */
 final class RemoteLoader {

@@ -20,7 +20,7 @@ import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.kv.EmbeddedKv;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** One node of the scenario {@code state}. A failed request fails the whole measurement. */
 final class StateServer {

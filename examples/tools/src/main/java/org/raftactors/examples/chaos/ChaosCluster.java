@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
 import org.raftactors.examples.process.Reply;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
  * The nodes, each at a {@link Place} of its own, and proxies in front of the remoting and of the

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.raftactors.examples.process.NodeClient;
-import org.raftactors.testkit.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
 
 /**
  * Demands that the service is back within 10 s after a fault of all connections. Each node must

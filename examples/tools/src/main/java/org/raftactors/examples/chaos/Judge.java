@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterModel;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 import org.raftactors.testkit.linearizability.LinearizabilityChecker;
 import org.raftactors.testkit.linearizability.Operation;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterModel;
-import org.raftactors.testkit.linearizability.RegisterOutput;
 import org.raftactors.testkit.linearizability.Verdict;
 
 /** Compares what was recorded with what was promised. */

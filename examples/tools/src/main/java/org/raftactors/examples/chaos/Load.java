@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
 import org.raftactors.Token;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.Reply;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 import org.raftactors.testkit.linearizability.History;
 import org.raftactors.testkit.linearizability.Operation;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
 
 /**
  * Clients, two or three for each node, each of which does one thing after the other: put, get,

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.raftactors.admin.auth.LocalToken;
-import org.raftactors.backup.BackupFile;
+import org.raftactors.admin.internal.auth.LocalToken;
 import org.raftactors.examples.process.ClassArchive;
 import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /**
  * One machine, so to speak: addresses and a directory, for one node after the other. Place i

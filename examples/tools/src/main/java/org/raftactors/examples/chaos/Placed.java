@@ -1,8 +1,8 @@
 package org.raftactors.examples.chaos;
 
 import org.raftactors.Token;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 /**
  * An operation with a result, and where in a log the answer says it stands.

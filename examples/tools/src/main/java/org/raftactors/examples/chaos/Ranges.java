@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
-import org.raftactors.KeySpace;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The ranges in all maps that nodes have shown. Each map must tile the key space, a generation of a

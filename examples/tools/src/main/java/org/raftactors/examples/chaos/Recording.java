@@ -1,9 +1,9 @@
 package org.raftactors.examples.chaos;
 
 import java.util.List;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 import org.raftactors.testkit.linearizability.Operation;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
 
 /**
  * Everything that was seen of a run.

@@ -7,8 +7,8 @@ import org.raftactors.Token;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
 import org.raftactors.examples.process.Reply;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 /** Operations as requests, replies as outcomes. */
 final class Requests {

@@ -34,13 +34,13 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.TransferLeadership;
+import org.raftactors.TransferOutcome;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.WebReply;
-import org.raftactors.core.TransferOutcome;
 import org.raftactors.http.WebCall;
 
 /**

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Nodes of etcd with its defaults. Each write is a put, and each read is linearizable. */
 public final class EtcdService extends Service {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 import org.raftactors.testkit.linearizability.Operation;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
 
 /** A good run passes; each thing that may not be is found in it. */
 class JudgeTest {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.testkit.linearizability.RegisterInput;
-import org.raftactors.testkit.linearizability.RegisterOutput;
+import org.raftactors.testkit.internal.linearizability.RegisterInput;
+import org.raftactors.testkit.internal.linearizability.RegisterOutput;
 
 class RangesTest {
 

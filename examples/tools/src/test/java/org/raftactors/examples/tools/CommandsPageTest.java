@@ -20,7 +20,7 @@ import org.raftactors.examples.kv.KvHelp;
 import org.raftactors.examples.kv.KvNode;
 import org.raftactors.examples.process.Programs;
 import org.raftactors.examples.reference.ReferencePage;
-import org.raftactors.journal.admin.JournalTool;
+import org.raftactors.journal.internal.admin.JournalTool;
 
 /**
  * Generates the list of all commands from what they print for {@code --help}. The page leaves the

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Quorum;
 
 /**
  * Compares what the replicas say about the state that they have applied up to the same index.

@@ -1,15 +1,15 @@
 package org.raftactors.internal.actor.divergence;
 
-import org.raftactors.core.CoreStatus;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.StateDigest;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.shared.AlarmCounters;
 import org.raftactors.internal.actor.shared.Peers;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.Outvoted;
+import org.raftactors.internal.core.CoreStatus;
+import org.raftactors.internal.core.message.StateDigest;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 
 /**
  * Tells the other replicas what this one has applied, hears the same of them, and stops it when

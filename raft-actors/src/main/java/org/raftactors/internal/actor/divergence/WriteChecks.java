@@ -7,13 +7,8 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.WriteDigests;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.WriteHistory;
 import org.raftactors.internal.actor.machine.host.HostMessage;
@@ -24,11 +19,16 @@ import org.raftactors.internal.actor.shared.AlarmCounters;
 import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.archive.RoundDigests;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.WriteDigests;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.StatusDetail;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 import org.raftactors.internal.support.process.TestClock;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.monitoring.WriteAlarms;
 
 /**
  * Connects the {@link WriteComparison} to a running replica, and decides when a leader begins a

@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.WriteDigests;
-import org.raftactors.core.message.WriteDigests.Kind;
 import org.raftactors.internal.actor.machine.Difference;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.WriteHistory;
-import org.raftactors.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.Outvoted;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Quorum;
+import org.raftactors.internal.core.message.WriteDigests;
+import org.raftactors.internal.core.message.WriteDigests.Kind;
 
 /**
  * Compares what the commands have written at this replica and at the other members, and finds the

@@ -6,12 +6,12 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.write.WriteMark;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.write.WriteMark;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.format.Feature;
 
 /**

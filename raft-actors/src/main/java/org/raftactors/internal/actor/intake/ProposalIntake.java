@@ -8,20 +8,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Role;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WrongGeneration;
-import org.raftactors.core.CoreStatus;
-import org.raftactors.core.PeerStatus;
-import org.raftactors.core.Proposal;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.answering.BatchedCommand;
@@ -31,10 +23,18 @@ import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
 import org.raftactors.internal.actor.machine.answering.SingleCommand;
 import org.raftactors.internal.actor.machine.applying.CommandCheck;
 import org.raftactors.internal.actor.shared.Peers;
+import org.raftactors.internal.core.CoreStatus;
+import org.raftactors.internal.core.PeerStatus;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.remoting.BatchFences;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
  * Takes proposals in: a leader looks at each command first, see {@link CommandCheck}. While its
@@ -168,8 +168,8 @@ public final class ProposalIntake {
     return wrong != null;
   }
 
-  /** Refuses hosted requests while the disk is full, and returns true then. */
-  boolean refusesForSpace(RaftCore core, ProposeHosted batch, long now) {
+  /** Refuses exactly-once requests while the disk is full, and returns true then. */
+  boolean refusesForSpace(RaftCore core, ProposeExactlyOnce batch, long now) {
     if (admits(core)) {
       return false;
     }

@@ -6,24 +6,24 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Proposal;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Expiry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.Role;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
-import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
+import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Expiry;
+import org.raftactors.internal.core.sleep.WakeCause;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
  * Lets request ids, tickets and sessions expire in a partition without writes. The table's clock
@@ -38,7 +38,7 @@ import org.raftactors.internal.support.process.TestClock;
  */
 final class QuietTime {
   private static final long NEVER = Expiry.NEVER;
-  private static final long STEP_MILLIS = HostedTable.MAX_STEP_MILLIS;
+  private static final long STEP_MILLIS = ExactlyOnceTable.MAX_STEP_MILLIS;
 
   /** Covers the time between the proposal of an entry and its timestamp. */
   private static final long MARGIN_MILLIS = 100;
@@ -83,7 +83,7 @@ final class QuietTime {
   }
 
   /** Takes the next step. Called after each input. */
-  void advance(HostedProgress table, long now) {
+  void advance(ExactlyOnceProgress table, long now) {
     boolean expires = table.usage().sessions() > 0 || !table.expiry().equals(Expiry.NONE);
     if (!expires || core.role() != Role.LEADER || core.latestFence().sealed()) {
       stop();
@@ -142,15 +142,17 @@ final class QuietTime {
   private void propose(long quietMillis, long now) {
     Payload entry = Payload.of(Envelope.quiet(countsLongGaps() ? quietMillis : 0));
     core.wake(WakeCause.REQUEST, now);
-    if (HostedIntake.isAdmitted(blueprint, core)
+    if (ExactlyOnceIntake.isAdmitted(blueprint, core)
         && core.appliedIndex() >= lastIndex
         && core.machineCondition(now) == MachineCondition.SERVING
         && !core.refuses(entry.length(), 0, 0, now)
         && intake.admitsOwnEntry(core, now)) {
-      ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
+      ProposeExactlyOnce own =
+          new ProposeExactlyOnce(0, List.of(entry), context.getSystem().ignoreRef());
       long generation = core.latestFence().generation();
       core.propose(
-          new Proposal(entry, new HostedRequest(own, 0, null), EntryKind.HOSTED, generation), now);
+          new Proposal(entry, new ExactlyOnceRequest(own, 0, null), EntryKind.HOSTED, generation),
+          now);
     }
   }
 

@@ -3,13 +3,13 @@ package org.raftactors.internal.actor.intake;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ReplicaLookup;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.shared.Peers;
-import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.support.format.Feature;
 
 /**
@@ -58,7 +58,7 @@ final class RecordingMode {
   }
 
   /** Called after each input of the core. */
-  void follow(HostedProgress applied, long now) {
+  void follow(ExactlyOnceProgress applied, long now) {
     boolean records = wanted || applied.idRowsMillis() >= 0;
     if (records != core.evaluatesProposals()) {
       core.evaluateProposals(records, now);

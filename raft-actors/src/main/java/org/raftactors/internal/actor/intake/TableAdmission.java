@@ -8,22 +8,22 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RejectCause;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.actor.shared.Peers;
-import org.raftactors.monitoring.TableBudget;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.support.memory.TableBudget;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
  * Keeps new request ids, tickets, timers and sessions out of a leader's log while the {@link
@@ -37,7 +37,7 @@ final class TableAdmission {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   /** Some requests of one message, by their places in it. */
-  record Requests(ProposeHosted batch, List<Integer> places) {}
+  record Requests(ProposeExactlyOnce batch, List<Integer> places) {}
 
   private final String label;
   private final RaftCore core;
@@ -76,10 +76,10 @@ final class TableAdmission {
   }
 
   /** Tells whether a request adds to the table, unless the table knows it. */
-  static boolean mayAdd(HostedEntry entry) {
-    return entry instanceof HostedEntry.CancelTimer
+  static boolean mayAdd(ExactlyOnceEntry entry) {
+    return entry instanceof ExactlyOnceEntry.CancelTimer
         || (!entry.body().isEmpty()
-            && (Envelope.canBeOwned(entry) || entry instanceof HostedEntry.Prepare));
+            && (Envelope.canBeOwned(entry) || entry instanceof ExactlyOnceEntry.Prepare));
   }
 
   /**
@@ -119,7 +119,7 @@ final class TableAdmission {
       if (known.get(i)) {
         admitted.add(place);
       } else {
-        refusals.tell(new HostedRequest(requests.batch(), place, null), refusal(now));
+        refusals.tell(new ExactlyOnceRequest(requests.batch(), place, null), refusal(now));
       }
     }
     refusals.flush();
@@ -152,7 +152,7 @@ final class TableAdmission {
     ProposalAnswers refusals = new ProposalAnswers();
     for (Requests requests : asked.values()) {
       for (int place : requests.places()) {
-        refusals.tell(new HostedRequest(requests.batch(), place, null), rejection);
+        refusals.tell(new ExactlyOnceRequest(requests.batch(), place, null), rejection);
       }
     }
     asked.clear();

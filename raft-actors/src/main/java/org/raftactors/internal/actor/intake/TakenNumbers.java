@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.LaneId;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.LaneId;
 
 /**
  * The requests that a leader has taken of each lane in its term. It keeps two kinds of requests out
@@ -24,8 +24,8 @@ final class TakenNumbers {
   private final ArrayDeque<Taken> byIndex = new ArrayDeque<>();
 
   /** Tells whether a request is worth an entry. Of an unknown lane, the first one is believed. */
-  boolean admits(HostedEntry.Numbered request) {
-    if (highest.size() > HostedTable.MAX_LANES) {
+  boolean admits(ExactlyOnceEntry.Numbered request) {
+    if (highest.size() > ExactlyOnceTable.MAX_LANES) {
       highest.clear();
     }
     Long known = highest.putIfAbsent(request.lane(), request.after());
@@ -34,7 +34,7 @@ final class TakenNumbers {
   }
 
   /** Notes that a request becomes the entry at an index. */
-  void took(HostedEntry.Numbered numbered, long index) {
+  void took(ExactlyOnceEntry.Numbered numbered, long index) {
     Request request = new Request(numbered.lane(), numbered.number());
     highest.merge(request.lane(), request.number(), Math::max);
     underWay.add(request);

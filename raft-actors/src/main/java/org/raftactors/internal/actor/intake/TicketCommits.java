@@ -6,19 +6,19 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
-import org.raftactors.core.Proposal;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.Payload;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
 import org.raftactors.internal.actor.machine.applying.CommandCheck;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Commits of tickets on their way into a leader's log. The host puts the ticket's command into
@@ -32,7 +32,7 @@ final class TicketCommits {
   private final ActorRef<HostMessage> host;
   private final ReplicaMonitor monitor;
   private final CommandCheck check;
-  private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
+  private final Map<Long, ExactlyOnceRequest> waiting = new LinkedHashMap<>();
   private long lastNumber;
 
   TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core, CommandCheck check) {
@@ -43,7 +43,7 @@ final class TicketCommits {
   }
 
   /** Asks the host for the command; false if too many wait for it. */
-  boolean begin(HostedRequest request, HostedEntry.Decide decision) {
+  boolean begin(ExactlyOnceRequest request, ExactlyOnceEntry.Decide decision) {
     if (waiting.size() >= MAX_WAITING) {
       return false;
     }
@@ -53,7 +53,7 @@ final class TicketCommits {
   }
 
   void completed(ShellMessage.Completed completed, long now) {
-    HostedRequest request = waiting.remove(completed.number());
+    ExactlyOnceRequest request = waiting.remove(completed.number());
     if (request == null) {
       return;
     }

@@ -6,22 +6,22 @@ import java.util.List;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Proposal;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.sleep.WakeCause;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.Role;
 import org.raftactors.internal.actor.machine.ShellMessage;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
  * Proposes, at a leader, the entries that fire timers and scheduled commands. One round at a time:
@@ -118,7 +118,7 @@ final class TimerFiring {
     timerFor = NEVER;
   }
 
-  void found(List<HostedEntry> timers) {
+  void found(List<ExactlyOnceEntry> timers) {
     asking = false;
     timers.forEach(fire -> due.add(Payload.of(fire.encode())));
   }
@@ -136,8 +136,9 @@ final class TimerFiring {
     }
     while (!due.isEmpty() && hasRoomFor(due.getFirst(), now) && intake.admitsOwnEntry(core, now)) {
       Payload entry = due.removeFirst();
-      ProposeHosted own = new ProposeHosted(0, List.of(entry), context.getSystem().ignoreRef());
-      HostedRequest nobody = new HostedRequest(own, 0, null);
+      ProposeExactlyOnce own =
+          new ProposeExactlyOnce(0, List.of(entry), context.getSystem().ignoreRef());
+      ExactlyOnceRequest nobody = new ExactlyOnceRequest(own, 0, null);
       // If the timer has moved to a child meanwhile, this entry has no effect.
       long generation = core.latestFence().generation();
       core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);

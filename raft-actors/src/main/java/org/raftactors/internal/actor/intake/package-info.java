@@ -1,7 +1,7 @@
 /**
  * Decides whether a write becomes an entry of the leader's log. {@code ProposalIntake} takes plain
- * proposals, {@code HostedIntake} takes requests that are applied once, and {@code TimerFiring}
- * proposes due timers.
+ * proposals, {@code ExactlyOnceIntake} takes requests that are applied once, and {@code
+ * TimerFiring} proposes due timers.
  */
 @InternalApi
 @NullMarked

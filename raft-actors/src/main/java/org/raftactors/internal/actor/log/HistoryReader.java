@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.hosted.Skipped;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.commands.history.HistoryPage;
 import org.raftactors.internal.commands.history.HistoryPage.End;
 import org.raftactors.internal.commands.history.HistoryScan;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Skipped;
 
 /**
  * Answers {@link ReadHistory} from the applied entries. It holds no log, and takes no place from

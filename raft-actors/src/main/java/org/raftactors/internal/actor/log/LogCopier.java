@@ -3,14 +3,14 @@ package org.raftactors.internal.actor.log;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.codec.EntryPages;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.commands.archive.CopiedLog;
 import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.archive.RoundDigests;
 import org.raftactors.internal.commands.archive.WriteGate;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.EntryPages;
 
 /**
  * Answers the log archive's {@link CopyLog}, and knows what the archive holds of the log. It takes

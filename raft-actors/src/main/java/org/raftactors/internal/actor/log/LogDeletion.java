@@ -6,13 +6,13 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Problem;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * Deletes the events that the log does not need any more, one deletion at a time. Belongs to one

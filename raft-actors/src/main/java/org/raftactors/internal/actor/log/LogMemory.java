@@ -1,8 +1,8 @@
 package org.raftactors.internal.actor.log;
 
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.RaftCore;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;

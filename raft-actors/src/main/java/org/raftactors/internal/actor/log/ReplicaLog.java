@@ -10,20 +10,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Skipped;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.actor.shared.RestartPolicy;
-import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
 import org.raftactors.internal.commands.archive.CopiedLog;
 import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.history.HistoryPage;
@@ -34,6 +25,15 @@ import org.raftactors.internal.commands.stream.FollowedLog;
 import org.raftactors.internal.commands.stream.FollowedOutcomes;
 import org.raftactors.internal.commands.stream.FollowedPage;
 import org.raftactors.internal.commands.stream.RangeChanges;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Skipped;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.process.Stages;
 
@@ -62,7 +62,7 @@ public final class ReplicaLog implements FollowedLog {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final RaftCore core;
   private final Supplier<DurableState> durable;
-  private final Supplier<HostedProgress> hosted;
+  private final Supplier<ExactlyOnceProgress> hosted;
   private final LargeMessages large;
 
   public ReplicaLog(
@@ -70,7 +70,7 @@ public final class ReplicaLog implements FollowedLog {
       Incarnation<?, ?, ?> incarnation,
       RaftCore core,
       Supplier<DurableState> durable,
-      Supplier<HostedProgress> hosted) {
+      Supplier<ExactlyOnceProgress> hosted) {
     this.context = context;
     this.incarnation = incarnation;
     this.blueprint = incarnation.blueprint();

@@ -2,7 +2,7 @@ package org.raftactors.internal.actor.machine;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -1,6 +1,6 @@
 package org.raftactors.internal.actor.machine;
 
-import org.raftactors.core.message.WriteDigests;
+import org.raftactors.internal.core.message.WriteDigests;
 
 /**
  * What is known about the first entry at which the writes of two replicas differ. A digest covers

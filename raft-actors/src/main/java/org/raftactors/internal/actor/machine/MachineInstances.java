@@ -5,8 +5,8 @@ import java.lang.ref.ReferenceQueue;
 import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.StateMachine;
+import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.util.WeakIdentity;
-import org.raftactors.monitoring.FailureCode;
 
 /**
  * The state machines that the application has handed out in this process, by identity. Two replicas

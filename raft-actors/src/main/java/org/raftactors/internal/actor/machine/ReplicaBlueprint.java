@@ -7,12 +7,12 @@ import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * All that it takes to make a replica, as often as needed: nothing in it belongs to one

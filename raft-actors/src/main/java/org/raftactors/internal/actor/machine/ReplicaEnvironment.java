@@ -6,13 +6,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.network.link.LinkFactory;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.TestClock;
-import org.raftactors.snapshot.SnapshotLimits;
 
 /**
  * Environment of a replica. Tests replace it.

@@ -2,11 +2,11 @@ package org.raftactors.internal.actor.machine;
 
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
 import org.raftactors.internal.commands.apply.AppliedDigest;
 import org.raftactors.internal.commands.reshape.Birth;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /** Describes the first snapshot of a partition that a split creates. */
 public final class SeedHeader {

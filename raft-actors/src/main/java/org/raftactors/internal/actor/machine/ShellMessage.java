@@ -5,15 +5,15 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.Effect;
-import org.raftactors.core.Round;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.Outvoted;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.write.DurableState;
 
 /** Message between the parts of a replica. It never leaves the process. */
 public sealed interface ShellMessage extends RaftPartition.Command {
@@ -219,14 +219,14 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param number of the {@code HostMessage.Complete}
    * @param decision with the command of its ticket, if that is open
    */
-  public record Completed(long number, HostedEntry.Decide decision) implements ShellMessage {}
+  public record Completed(long number, ExactlyOnceEntry.Decide decision) implements ShellMessage {}
 
   /**
    * From the state machine's host: timers to be fired.
    *
    * @param timers their entries, perhaps none
    */
-  public record Due(List<HostedEntry> timers) implements ShellMessage {}
+  public record Due(List<ExactlyOnceEntry> timers) implements ShellMessage {}
 
   /** Time to look at the next timer in the log. One that comes for nothing is harmless. */
   enum TimerTick implements ShellMessage {

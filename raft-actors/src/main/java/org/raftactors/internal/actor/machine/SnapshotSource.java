@@ -6,19 +6,19 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.monitoring.StateSize;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 /**
  * Summary of what the host has applied, for the label of the next snapshot, and to tell whether

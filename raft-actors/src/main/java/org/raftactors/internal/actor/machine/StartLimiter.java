@@ -16,12 +16,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.StartProgress;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.TimerLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

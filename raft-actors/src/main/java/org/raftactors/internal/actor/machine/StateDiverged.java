@@ -1,7 +1,7 @@
 package org.raftactors.internal.actor.machine;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.Outvoted;
 
 /** This replica has not applied what a majority has: it must not answer any more. */
 public final class StateDiverged extends RuntimeException {

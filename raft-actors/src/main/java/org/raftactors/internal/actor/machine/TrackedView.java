@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.StorageFailure;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ReturnedNull;
-import org.raftactors.snapshot.SnapshotPostponed;
+import org.raftactors.internal.commands.snapshot.SnapshotPostponed;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ReturnedNull;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

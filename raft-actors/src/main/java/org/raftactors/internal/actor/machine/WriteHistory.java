@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.raftactors.core.message.WriteDigests;
+import org.raftactors.internal.core.message.WriteDigests;
 
 /**
  * The write digest after each of a replica's newest entries, by which the first entry that differs

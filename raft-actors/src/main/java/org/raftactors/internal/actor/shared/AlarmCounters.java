@@ -5,12 +5,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.PartitionId;
-import org.raftactors.core.ClockReport;
-import org.raftactors.core.RaftCore;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.core.ClockReport;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The alarms of an actor system. Counted by replicas, read by anyone. */
 public final class AlarmCounters implements Extension {

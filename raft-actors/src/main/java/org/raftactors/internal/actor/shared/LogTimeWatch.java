@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.raftactors.PartitionId;
-import org.raftactors.core.ClockReport;
 import org.raftactors.internal.actor.machine.ReplicaClock;
-import org.raftactors.monitoring.LastingProblems.Kind;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.core.ClockReport;
+import org.raftactors.internal.support.monitoring.LastingProblems.Kind;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 /**
  * A leader's last look at a log time that is ahead of the clocks. A sleeping leader does not look

@@ -8,30 +8,30 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendAccepted;
-import org.raftactors.core.message.AppendRejected;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.ReadIndexRequest;
-import org.raftactors.core.message.ReadIndexResponse;
-import org.raftactors.core.message.SleepRequest;
-import org.raftactors.core.message.SleepResponse;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.AppendAccepted;
+import org.raftactors.internal.core.message.AppendRejected;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.ReadIndexRequest;
+import org.raftactors.internal.core.message.ReadIndexResponse;
+import org.raftactors.internal.core.message.SleepRequest;
+import org.raftactors.internal.core.message.SleepResponse;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.sleep.SleepWatch;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.TableBudget;
+import org.raftactors.internal.support.memory.TableBudget;
 
 /**
  * The ways to the other replicas. Each has a stable reference, its parent, and perhaps a direct
@@ -47,8 +47,8 @@ import org.raftactors.monitoring.TableBudget;
  * found in any case. Between replicas that may sleep it goes as heartbeats do: remoting cannot
  * carry the thousands of elections that one dead node causes there.
  *
- * <p>Members in the log, and hosted entries, are for those who have said that their release can
- * read them: see {@code MemberChanges}.
+ * <p>Members in the log, and exactly-once entries, are for those who have said that their release
+ * can read them: see {@code MemberChanges}.
  */
 public final class Peers {
 

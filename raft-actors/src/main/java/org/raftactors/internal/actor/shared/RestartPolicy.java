@@ -2,15 +2,15 @@ package org.raftactors.internal.actor.shared;
 
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
-import org.raftactors.codec.DecodeException;
-import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.internal.actor.machine.LogDamaged;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.FailurePhrases;
-import org.raftactors.monitoring.StatusDetail;
+import org.raftactors.internal.core.invariant.InvariantViolation;
+import org.raftactors.internal.support.codec.DecodeException;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailurePhrases;
+import org.raftactors.internal.support.monitoring.StatusDetail;
 
 /** Tells crashes that a fresh start cures from those that it would only repeat, or hide. */
 public final class RestartPolicy {

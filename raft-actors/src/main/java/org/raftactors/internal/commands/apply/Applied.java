@@ -6,10 +6,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.Refusal;
 import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.Refusal;
 
 /**
  * All ways in which the application of a committed entry can end for its proposer. A failure that
@@ -28,13 +28,14 @@ public sealed interface Applied<R> {
   record Returned<R>(@Nullable R result) implements Applied<R> {}
 
   /**
-   * The hosted state has the answer to a hosted entry, and its {@link Outcome.Kind} says whether
-   * the commands were applied. That may have happened at an earlier copy of the request.
+   * The exactly-once state has the answer to an exactly-once entry, and its {@link Outcome.Kind}
+   * says whether the commands were applied. That may have happened at an earlier copy of the
+   * request.
    */
   record Answered<R>(Outcome outcome) implements Applied<R> {}
 
   /**
-   * A hosted entry had no effect, and each retry of it gets the same refusal.
+   * An exactly-once entry had no effect, and each retry of it gets the same refusal.
    *
    * @param outcome the refusal in the form that clients read
    */
@@ -64,13 +65,15 @@ public sealed interface Applied<R> {
     }
   }
 
-  /** Sorts an outcome of the hosted state. */
+  /** Sorts an outcome of the exactly-once state. */
   static <R> Applied<R> of(Outcome outcome) {
     Refusal reason = Refusal.of(outcome);
     return reason == null ? new Answered<>(outcome) : new Refused<>(reason, outcome);
   }
 
-  /** Returns the outcome that the hosted state has given, or null if the proposer gets none. */
+  /**
+   * Returns the outcome that the exactly-once state has given, or null if the proposer gets none.
+   */
   default @Nullable Outcome outcome() {
     return null;
   }

@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.apply;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.support.util.Hashes;
 
 /**

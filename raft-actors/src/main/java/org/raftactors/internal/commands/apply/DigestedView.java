@@ -8,7 +8,7 @@ import org.raftactors.SnapshotView;
  * A view together with the digest of the writes that led to it, which goes into the header.
  *
  * @param writes the digest at the index of the view
- * @param content the view of the state machine, or a {@link HostedView}
+ * @param content the view of the state machine, or an {@link ExactlyOnceView}
  */
 public record DigestedView(WriteDigest writes, SnapshotView content) implements SnapshotView {
 

@@ -1,8 +1,8 @@
 package org.raftactors.internal.commands.apply;
 
 import org.apache.pekko.annotation.InternalApi;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
 
 /**
  * Recognizes the last entry that a state has applied. Index and term do not suffice: a log that was

@@ -1,9 +1,9 @@
 package org.raftactors.internal.commands.apply;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
-import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Computes the key range of a partition that absorbs another. */
 final class MergedRange {

@@ -4,23 +4,23 @@ import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.EntryRefused;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.FailureCause;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Refusal;
-import org.raftactors.core.hosted.StoredIds;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.post.IdRows;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.EntryRefused;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.FailureCause;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Refusal;
+import org.raftactors.internal.core.once.StoredIds;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.IdRows;
 
 /**
  * Applies one recorded entry. The table decides as it does for a bare entry, and the verdict stands
@@ -52,7 +52,7 @@ public final class RecordedStep<R> {
     default void storedId(long resultBytes, long oldestMillis) {}
   }
 
-  private final HostedTable table;
+  private final ExactlyOnceTable table;
   private final long partition;
   private final LogEntry entry;
   private final Envelope request;
@@ -74,7 +74,7 @@ public final class RecordedStep<R> {
   }
 
   RecordedStep(
-      HostedTable table,
+      ExactlyOnceTable table,
       long partition,
       LogEntry entry,
       Recorded record,
@@ -124,7 +124,7 @@ public final class RecordedStep<R> {
     return StoredIds.answerTo(request, entry, first);
   }
 
-  private byte @Nullable [] follow(HostedEntry hosted) {
+  private byte @Nullable [] follow(ExactlyOnceEntry hosted) {
     Body body = hosted.body();
     boolean delivers = body.packet() != null;
     admitted = verdict != Verdict.Empty.NOT_RUN && (!delivers || rows.admits(body));
@@ -132,7 +132,7 @@ public final class RecordedStep<R> {
       return Post.answer(Post.MISFIT, false);
     } else if (!admitted) {
       // Any other request is retried by its client, which the outcome EARLY asks for.
-      throw hosted instanceof HostedEntry.Plain
+      throw hosted instanceof ExactlyOnceEntry.Plain
           ? reject(new Declined(RejectCause.STATE_MACHINE_UNAVAILABLE))
           : new NoTrace();
     } else if (verdict instanceof Verdict.Done done) {
@@ -148,8 +148,8 @@ public final class RecordedStep<R> {
   }
 
   /** Only a session's command, and a foreign key as the reason, leave a trace in the table. */
-  private RuntimeException refusal(HostedEntry hosted, Failure failure) {
-    if (hosted instanceof HostedEntry.Fire timer) {
+  private RuntimeException refusal(ExactlyOnceEntry hosted, Failure failure) {
+    if (hosted instanceof ExactlyOnceEntry.Fire timer) {
       table.setAside(timer);
       return reject(new Declined(RejectCause.COMMAND_FAILED));
     } else if (failure instanceof Failure.ForeignKey foreign) {
@@ -162,7 +162,7 @@ public final class RecordedStep<R> {
     }
     Failure.Caused caused = (Failure.Caused) failure; // Only a delivery can be too slow.
     Declined declined = Declined.of(caused.cause(), caused.exception());
-    if (!(hosted instanceof HostedEntry.Numbered)) {
+    if (!(hosted instanceof ExactlyOnceEntry.Numbered)) {
       return reject(declined);
     } else if (caused.cause() == FailureCause.COMMAND_FAILED) {
       // The table does not keep the exception.

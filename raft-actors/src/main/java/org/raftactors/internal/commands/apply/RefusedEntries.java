@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest entries that a state machine has refused. Storage of its own keeps them with its
- * digest. After a restart, the hosted state is made again from the log without the state machine,
- * and would otherwise count these entries as applied. Belongs to the thread that applies.
+ * digest. After a restart, the exactly-once state is made again from the log without the state
+ * machine, and would otherwise count these entries as applied. Belongs to the thread that applies.
  *
  * <p>An entry that was declined for the sake of messages between keys is listed with its negated
  * index. If it belongs to a timer or a session, it must leave a trace. It is then listed as a

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
-import org.raftactors.codec.JacksonMessage;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.ConfigurationFormat;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
+import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
  * The answer to {@link CopyLog}.

@@ -2,7 +2,7 @@ package org.raftactors.internal.commands.archive;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.JacksonMessage;
+import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
  * Asks a replica for the applied entries after a position, of all kinds and unchanged. The replica

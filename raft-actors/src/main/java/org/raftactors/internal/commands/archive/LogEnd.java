@@ -1,8 +1,8 @@
 package org.raftactors.internal.commands.archive;
 
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * The end of a replica's durable log, as far as the replica can have promised it to anybody.

@@ -3,10 +3,10 @@ package org.raftactors.internal.commands.archive;
 import java.io.IOException;
 import java.util.List;
 import org.raftactors.PartitionId;
-import org.raftactors.codec.DecodeException;
-import org.raftactors.codec.EntryPages;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.codec.DecodeException;
+import org.raftactors.internal.support.codec.EntryPages;
 
 /** Committed entries of a partition that follow a position, in the format of {@link EntryPages}. */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.

@@ -13,10 +13,10 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Lets the replicas of a node keep still for a restore point.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.Codec;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /**
  * One kind of call, as the application has registered it. It is immutable and thread-safe.

@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.ValueTooLargeException;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 
 /**
  * Makes and reads the letters of {@link Packet.Kind#OUTCOME}. In such a letter, {@code from} is the

@@ -2,8 +2,8 @@ package org.raftactors.internal.commands.calls;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * Answers {@link Packet.Kind#CALLS} with some calls of a partition, in the order of their places. A

@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.calls;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Trace;
-import org.raftactors.internal.commands.post.Wtf8;
+import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.util.Wtf8;
 
 /**
  * The value of a call's row, which the log records, too. The flag 1 means that the row has a trace,

@@ -1,7 +1,7 @@
 package org.raftactors.internal.commands.calls;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 
 /**
  * A call as it was just read, with all that an attempt needs.

@@ -3,7 +3,6 @@ package org.raftactors.internal.commands.calls;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.internal.commands.post.Post;
 
 /**
  * The committed calls of a partition. Called on the state machine's thread, and between entries.
@@ -67,7 +66,7 @@ public interface StoredCalls {
    */
   SortedMap<String, Long> counts();
 
-  /** Becomes true through {@link Post#countMore}. */
+  /** Becomes true through {@code Post.countMore}. */
   boolean areCounted();
 
   /** Tells whether an outcome could not arrive, because the key is stalled or suspended. */

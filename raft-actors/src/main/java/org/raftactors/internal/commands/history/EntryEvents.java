@@ -10,20 +10,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.RejectCause;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.calls.CallValue;
 import org.raftactors.internal.commands.history.KeyEvent.Ending;
@@ -32,8 +18,22 @@ import org.raftactors.internal.commands.history.KeyEvent.Source;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.KeyItems;
 import org.raftactors.internal.commands.recording.Changes;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LoggedIds;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LoggedIds;
 
 /** Tells what one applied entry has meant for one key. Used by one thread. */
 final class EntryEvents {
@@ -60,7 +60,7 @@ final class EntryEvents {
     Payload bytes = entry.payload();
     if (entry.kind() == EntryKind.COMMAND) {
       Body plain = Body.of(new Command("", bytes.bytes(), bytes.offset(), bytes.length()));
-      this.read = new Envelope(new HostedEntry.Plain(0, plain), Envelope.NO_OWNER, 0);
+      this.read = new Envelope(new ExactlyOnceEntry.Plain(0, plain), Envelope.NO_OWNER, 0);
     } else {
       this.read = Envelope.decode(bytes);
     }
@@ -152,10 +152,10 @@ final class EntryEvents {
   }
 
   private Source source() {
-    if (read.entry() instanceof HostedEntry.Fire) {
+    if (read.entry() instanceof ExactlyOnceEntry.Fire) {
       return Source.TIMER;
     }
-    return read.entry() instanceof HostedEntry.Decide ? Source.TICKET : Source.REQUEST;
+    return read.entry() instanceof ExactlyOnceEntry.Decide ? Source.TICKET : Source.REQUEST;
   }
 
   /** Returns null for a second copy, and for a command that has only been put off. */
@@ -176,7 +176,7 @@ final class EntryEvents {
       };
     }
     // A plain command has no copies, so the state machine has refused it.
-    boolean isRefused = verdict == null && read.entry() instanceof HostedEntry.Plain;
+    boolean isRefused = verdict == null && read.entry() instanceof ExactlyOnceEntry.Plain;
     return isRefused ? Ending.of(Outcome.FAILED) : null;
   }
 

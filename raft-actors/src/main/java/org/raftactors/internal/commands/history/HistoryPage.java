@@ -2,7 +2,7 @@ package org.raftactors.internal.commands.history;
 
 import java.util.List;
 import org.apache.pekko.actor.DeadLetterSuppression;
-import org.raftactors.codec.JacksonMessage;
+import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
  * The answer to {@link ReadHistory}.

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
-import org.raftactors.core.hosted.Skipped;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.commands.history.HistoryPage.End;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Skipped;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
 
 /**
  * Fills one page of a key's history, going backwards through the log. Belongs to one thread at a

@@ -2,8 +2,8 @@ package org.raftactors.internal.commands.history;
 
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * One command in the history of a key, or one answer to a call.

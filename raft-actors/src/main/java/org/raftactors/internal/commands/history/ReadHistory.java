@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.history;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.JacksonMessage;
-import org.raftactors.core.hosted.Id;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
  * Asks a replica for a page of a key's history. Release 0.6.0 cannot read this request.

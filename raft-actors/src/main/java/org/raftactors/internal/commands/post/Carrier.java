@@ -3,9 +3,9 @@ package org.raftactors.internal.commands.post;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.KeyRange;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * Takes packets to the partition that owns a key. No method blocks. A stage fails with {@link

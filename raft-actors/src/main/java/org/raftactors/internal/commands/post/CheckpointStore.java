@@ -1,11 +1,11 @@
 package org.raftactors.internal.commands.post;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ResultStore;
+import org.raftactors.internal.commands.recording.ResultStore;
 
 /**
- * The results of a state machine on disk, with room for one checkpoint of the replica's hosted
- * state. The checkpoint is deleted whenever the rows are replaced or deleted.
+ * The results of a state machine on disk, with room for one checkpoint of the replica's
+ * exactly-once state. The checkpoint is deleted whenever the rows are replaced or deleted.
  */
 public interface CheckpointStore extends ResultStore {
 

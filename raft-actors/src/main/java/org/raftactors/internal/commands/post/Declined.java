@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.FailureCause;
-import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.FailureCause;
 import org.raftactors.internal.support.tracing.Tracing;
 
 /**
@@ -101,8 +101,8 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
    * Tells whether a declined entry must leave a trace. A timer would otherwise be due for ever, and
    * the later commands of a session would wait for its number.
    */
-  public static boolean usesUp(HostedEntry entry) {
-    return entry instanceof HostedEntry.Fire || entry instanceof HostedEntry.Numbered;
+  public static boolean usesUp(ExactlyOnceEntry entry) {
+    return entry instanceof ExactlyOnceEntry.Fire || entry instanceof ExactlyOnceEntry.Numbered;
   }
 
   /**

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 
 /**
  * Finds the busy pairs of a node whose letters are nearly all caused by other letters. If such

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.raftactors.monitoring.LastingProblems.Kind;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.LastingProblems.Kind;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 /**
  * Forecasts whether the request ids in rows will outgrow a node's disk. It counts the ids of all

@@ -7,11 +7,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.StoredIds;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.StoredIds;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
@@ -53,10 +53,10 @@ public final class IdLifetime implements Extension {
     Config config = system.settings().config();
     // The module that defines the setting may be absent.
     long millis = config.hasPath(SETTING) ? inRows(config).toMillis() : 0;
-    long bounded = Math.min(millis, HostedEntry.MAX_DURATION_MILLIS);
+    long bounded = Math.min(millis, ExactlyOnceEntry.MAX_DURATION_MILLIS);
     this.heapMillis = isAuto(config) ? ON_HEAP.toMillis() : bounded;
     // A leap of the log time takes up to one step from an id.
-    this.rowMillis = isAuto(config) ? bounded + HostedTable.MAX_STEP_MILLIS : bounded;
+    this.rowMillis = isAuto(config) ? bounded + ExactlyOnceTable.MAX_STEP_MILLIS : bounded;
     this.process = ProcessEnvironment.of(system);
     this.growth =
         new IdGrowth(bounded, () -> process.nanoTime() / 1_000_000, process::currentTimeMillis);
@@ -80,13 +80,13 @@ public final class IdLifetime implements Extension {
   }
 
   /** Returns a request whose id will be a row, with at least this process's time to live. */
-  public Payload prolong(Payload request, HostedEntry.Once once) {
+  public Payload prolong(Payload request, ExactlyOnceEntry.Once once) {
     if (once.ttlMillis() >= rowMillis) {
       return request;
     }
     Envelope read = Envelope.decode(request);
     var longer =
-        new HostedEntry.Once(
+        new ExactlyOnceEntry.Once(
             once.position(), once.id(), once.fingerprint(), rowMillis, once.body());
     return Payload.of(Envelope.encode(longer, read.owner(), read.renews()));
   }
@@ -95,11 +95,11 @@ public final class IdLifetime implements Extension {
    * Reports a request whose id or outcome will leave the heap early. It keeps its time, because a
    * longer time could fill the table and so stop a caller that works today.
    */
-  public void noteOnHeap(HostedEntry request) {
+  public void noteOnHeap(ExactlyOnceEntry request) {
     long millis = heapMillis;
-    if (request instanceof HostedEntry.Once once && StoredIds.covers(once)) {
+    if (request instanceof ExactlyOnceEntry.Once once && StoredIds.covers(once)) {
       millis = once.ttlMillis();
-    } else if (request instanceof HostedEntry.Prepare ticket) {
+    } else if (request instanceof ExactlyOnceEntry.Prepare ticket) {
       millis = ticket.keepMillis();
     }
     if (millis < heapMillis) {

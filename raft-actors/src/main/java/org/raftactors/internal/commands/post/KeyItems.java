@@ -2,7 +2,7 @@ package org.raftactors.internal.commands.post;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 
 /** Makes the items that operators see of a key, in the form of {@code Packet.Kind.ROWS}. */
 public final class KeyItems {

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /** A queue of a {@link Relay}, whose weight counts towards the bound of the node. */

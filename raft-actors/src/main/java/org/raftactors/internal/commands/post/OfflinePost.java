@@ -3,9 +3,9 @@ package org.raftactors.internal.commands.post;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
-import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The context of a replica that does not run, which notes the post and the recorder of its state

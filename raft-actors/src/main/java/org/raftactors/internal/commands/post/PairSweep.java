@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.raftactors.KeyRange;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Letter.Stage;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Letter.Stage;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Packet.Kind;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
 
 /**

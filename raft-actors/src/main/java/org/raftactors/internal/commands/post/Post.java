@@ -10,11 +10,11 @@ import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.ReplicaContext;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /** The letters and marks that a state machine stores. Called on the state machine's thread. */

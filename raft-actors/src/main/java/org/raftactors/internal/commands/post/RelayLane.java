@@ -16,11 +16,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Packet.Kind;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Packet.Kind;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.util.BackOff;
 
 /**

@@ -5,9 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.KeySpace;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.util.KeySpace;
+import org.raftactors.internal.support.util.Wtf8;
 
 /**
  * A page of a partition's rows across keys, in the order of their <i>places</i>. A place is the

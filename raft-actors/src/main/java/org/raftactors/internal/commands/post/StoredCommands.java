@@ -6,9 +6,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.post.Letter;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /**
  * Encoded commands that a replica's state keeps in order to apply them later. Each has a

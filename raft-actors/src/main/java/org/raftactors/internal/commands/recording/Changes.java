@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 
 /**
  * Collects what the commands of one entry change. A change names a key and a row, and never an

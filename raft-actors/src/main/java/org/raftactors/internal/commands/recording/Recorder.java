@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.KeySpace;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.core.post.IdRows;
+import org.raftactors.internal.core.post.IdRows;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Records the changes of commands, and makes them again without the application. Every state

@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.internal.commands.apply.HostedState;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * The right of a replica to found the child of a split: its seed is durable. It may carry the same
@@ -29,7 +29,7 @@ public final class Birth {
    * @param hosted sessions, request ids, tickets and timers of its keys
    * @param close closes the state machine
    */
-  public record State(StateMachine<?, ?, ?> machine, HostedState hosted, Runnable close) {}
+  public record State(StateMachine<?, ?, ?> machine, ExactlyOnceState hosted, Runnable close) {}
 
   private final ReplicaSpec spec;
   private final SnapshotInfo seed;

@@ -1,9 +1,9 @@
 package org.raftactors.internal.commands.reshape;
 
 import org.raftactors.PartitionId;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /**
  * The state of a sealed partition. Nothing changes it while the seal lasts, so any snapshot from

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
-import org.raftactors.core.membership.Fence;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

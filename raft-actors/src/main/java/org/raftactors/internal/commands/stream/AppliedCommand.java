@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Token;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.internal.commands.post.Wtf8;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Changes.Kind;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.util.Wtf8;
 
 /** Decodes the parts of a command's record on demand. */
 record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R> results)

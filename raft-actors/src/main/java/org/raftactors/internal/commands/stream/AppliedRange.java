@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.stream;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * The effects of contiguous entries.

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.Token;
-import org.raftactors.codec.JacksonMessage;
+import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
  * Request of a {@link LogCursor} to a replica. It replaces the reader's request before, and holds

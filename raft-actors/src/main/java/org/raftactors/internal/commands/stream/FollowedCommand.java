@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Token;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Verdict;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /**
  * One command of a stream, still encoded. Only a reader of outcomes gets a sender and a run.

@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.stream;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.TermRanges;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.TermRanges;
 
 /** A replica as its {@link LogFeed} sees it. Calls and callbacks run on the replica's thread. */
 public interface FollowedLog {

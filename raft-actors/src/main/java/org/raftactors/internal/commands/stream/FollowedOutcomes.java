@@ -3,14 +3,14 @@ package org.raftactors.internal.commands.stream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * What a {@link FollowedEntry} adds for a reader of outcomes.

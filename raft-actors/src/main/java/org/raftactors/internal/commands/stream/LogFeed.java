@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.stream.FollowedPage.Outcome;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * The replica's side of streams: answers each {@link FollowLog}, and knows the log that readers

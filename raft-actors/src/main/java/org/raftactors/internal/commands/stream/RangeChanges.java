@@ -5,8 +5,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.RangeChange;
 import org.raftactors.RangeChange.Kind;
 import org.raftactors.Token;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /** Turns the attachments of log entries into what readers of the log are told. */
 public final class RangeChanges {

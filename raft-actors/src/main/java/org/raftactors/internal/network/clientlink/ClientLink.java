@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.RaftSerializer;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.RaftSerializer;
 
 /**
  * This node's link to one run of another node, for its own requests and for its answers to that

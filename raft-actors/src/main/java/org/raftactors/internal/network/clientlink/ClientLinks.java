@@ -15,16 +15,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.RaftSerializer;
 import org.raftactors.internal.network.link.LinkFactory;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.RaftSerializer;
 import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
  * Carries the requests of a node's clients to other nodes, and their answers back, over {@link
@@ -190,9 +190,9 @@ public final class ClientLinks implements Extension {
       recipient.tell(
           new ProposeBatch(
               batch.id(), batch.commands(), back(frame, batch.replyTo()), batch.generation()));
-    } else if (message instanceof ProposeHosted batch) {
+    } else if (message instanceof ProposeExactlyOnce batch) {
       recipient.tell(
-          new ProposeHosted(
+          new ProposeExactlyOnce(
               batch.id(), batch.requests(), back(frame, batch.replyTo()), batch.generation()));
     } else if (message instanceof Read read) {
       recipient.tell(

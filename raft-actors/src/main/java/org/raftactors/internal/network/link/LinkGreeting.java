@@ -2,7 +2,7 @@ package org.raftactors.internal.network.link;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import org.raftactors.codec.LinkAddress;
+import org.raftactors.internal.support.codec.LinkAddress;
 
 /**
  * The first bytes on a link: what it is, and the token of the actor system that it leads to.

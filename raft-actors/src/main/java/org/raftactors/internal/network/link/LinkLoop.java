@@ -23,11 +23,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.codec.LinkAddress;
 import org.raftactors.internal.network.link.OutboundLink.Connection;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
+import org.raftactors.internal.support.security.NodeTls;
 import org.raftactors.internal.support.util.Keepalive;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,9 +5,9 @@ import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import org.raftactors.codec.PayloadLimit;
+import org.raftactors.internal.support.codec.bounded.PayloadLimit;
+import org.raftactors.internal.support.security.NodeSecurity;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.security.NodeSecurity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

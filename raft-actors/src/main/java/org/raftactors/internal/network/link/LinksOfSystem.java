@@ -14,8 +14,8 @@ import org.raftactors.internal.support.loop.Loops;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.security.NodeSecurity;
-import org.raftactors.security.NodeTls;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

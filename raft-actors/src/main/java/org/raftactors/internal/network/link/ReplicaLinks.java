@@ -4,10 +4,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /** The links of an actor system. Thread-safe. */
 public interface ReplicaLinks {

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.security.PeerEngine;
+import org.raftactors.internal.support.security.PeerEngine;
 
 /**
  * TLS on a non-blocking socket. The thread that reads owns the incoming buffers. The outgoing one

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.PartitionId;
-import org.raftactors.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /**
  * Keeps a batch that its client has given up from being applied after later batches of that client.

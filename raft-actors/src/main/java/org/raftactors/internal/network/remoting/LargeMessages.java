@@ -23,20 +23,20 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.MessagePart;
-import org.raftactors.codec.PayloadLimit;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.MessagePart;
+import org.raftactors.internal.support.codec.bounded.PayloadLimit;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.slf4j.LoggerFactory;
 import scala.util.Try;
 
@@ -404,7 +404,8 @@ public final class LargeMessages implements Extension {
     long id = process.randomUuid().getLeastSignificantBits();
     int size = (int) Math.min(frameRoom, MAX_PART_BYTES.get());
     BooleanSupplier isWanted =
-        message instanceof ProposeHosted hosted && hosted.replyTo() instanceof DivertedRef<?> client
+        message instanceof ProposeExactlyOnce hosted
+                && hosted.replyTo() instanceof DivertedRef<?> client
             ? client.waits()
             : MessagePart.ALWAYS;
     for (int offset = 0; ; offset += size) {

@@ -3,7 +3,7 @@ package org.raftactors.internal.network.remoting;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.internal.support.codec.MessagePart;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /**

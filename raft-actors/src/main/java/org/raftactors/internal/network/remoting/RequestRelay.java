@@ -12,25 +12,25 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.BatchResults;
 import org.raftactors.Describe;
-import org.raftactors.HostedResult;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
-import org.raftactors.WakeUp;
 import org.raftactors.WrongGeneration;
-import org.raftactors.codec.MessagePart;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.codec.MessagePart;
 import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.pekko.VirtualPaths;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.requests.WakeUp;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 
 /**
@@ -111,12 +111,14 @@ public final class RequestRelay {
       if (!offer(to, passed, all)) {
         reject(batch.replyTo(), all, (first, some) -> new BatchResults(batch.id(), first, some));
       }
-    } else if (request instanceof ProposeHosted batch) {
+    } else if (request instanceof ProposeExactlyOnce batch) {
       List<Payload> all = batch.requests();
       var passed =
-          new ProposeHosted(batch.id(), all, briefly(back(batch.replyTo())), batch.generation());
+          new ProposeExactlyOnce(
+              batch.id(), all, briefly(back(batch.replyTo())), batch.generation());
       if (!offer(to, passed, all)) {
-        reject(batch.replyTo(), all, (first, some) -> new HostedResult(batch.id(), first, some));
+        reject(
+            batch.replyTo(), all, (first, some) -> new ExactlyOnceResult(batch.id(), first, some));
       }
     } else if (request instanceof Read read) {
       ActorRef<?> replyTo = back(read.replyTo());
@@ -155,8 +157,8 @@ public final class RequestRelay {
   }
 
   /**
-   * Gives a hosted request up if it waits long in the queue of remoting, because its id may expire
-   * meanwhile. A client that still waits sends another copy.
+   * Gives an exactly-once request up if it waits long in the queue of remoting, because its id may
+   * expire meanwhile. A client that still waits sends another copy.
    */
   private <T> ActorRef<T> briefly(ActorRef<T> back) {
     long end = process.nanoTime() + LargeMessages.LOST_AFTER.toNanos();
@@ -170,9 +172,10 @@ public final class RequestRelay {
       if (!offerResults(client, answer, some.results(), lost)) {
         client.tell(lost);
       }
-    } else if (answer instanceof HostedResult some) {
-      // A hosted request is sent again if its answer is missing, and then gets its kept result.
-      Object lost = new HostedResult(some.batch(), some.first(), asLost(some.results()));
+    } else if (answer instanceof ExactlyOnceResult some) {
+      // An exactly-once request is sent again if its answer is missing, and then gets its kept
+      // result.
+      Object lost = new ExactlyOnceResult(some.batch(), some.first(), asLost(some.results()));
       var unused = offerResults(client, answer, some.results(), lost);
     } else if (answer instanceof ReadResult.Answered<?> done
         && done.result() instanceof byte[] bytes) {

@@ -1,7 +1,7 @@
 package org.raftactors.internal.offline.recovery;
 
 import java.util.List;
-import org.raftactors.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /**
  * The keys that a recovered log goes on with.

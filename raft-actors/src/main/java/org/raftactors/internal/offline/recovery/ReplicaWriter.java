@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.ConfigurationFormat;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.AttachmentFormat;
-import org.raftactors.core.step.StepBound;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.AttachmentFormat;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.Snapshots;
 
 /**
  * Writes the journal and the snapshot of a replica that has never run: the log that it would have
@@ -91,7 +91,7 @@ public final class ReplicaWriter {
       }
       Written end = end(base, previous, log.lastMillis(), log.lastFence(), range);
       journal.append(
-          log.snapshot().filter(SnapshotInfo::hosted).isPresent() ? end.onHostedBase() : end);
+          log.snapshot().filter(SnapshotInfo::hosted).isPresent() ? end.onExactlyOnceBase() : end);
     }
     if (log.snapshot().isPresent()) {
       String name = log.snapshot().get().name();
@@ -115,7 +115,7 @@ public final class ReplicaWriter {
     SnapshotBase base = new SnapshotBase(old.base().position(), members().withFence(fence));
     try (JournalAppender journal = newJournal()) {
       journal.append(
-          end(base, base.position(), old.timestampMillis(), fence, range).onHostedBase());
+          end(base, base.position(), old.timestampMillis(), fence, range).onExactlyOnceBase());
     }
     writeSnapshot(base, old.timestampMillis(), old.digest(), snapshot.copy());
   }
@@ -176,7 +176,7 @@ public final class ReplicaWriter {
         var empty =
             new LogEntry(at.index() + 1, at.term() + 1, millis, EntryKind.NO_OP, Payload.EMPTY);
         Written end = event(snapshot.header().base(), at, withEntry ? List.of(empty) : List.of());
-        journal.append(snapshot.hosted() ? end.onHostedBase() : end);
+        journal.append(snapshot.hosted() ? end.onExactlyOnceBase() : end);
       }
     }
   }

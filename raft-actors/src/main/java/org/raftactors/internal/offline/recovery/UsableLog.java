@@ -6,20 +6,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Configurations;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
-import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.inspect.UnreadableDataException;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Configurations;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 
 /**
  * The part of a stopped replica from which its state can be built: the newest good snapshot, and

@@ -18,36 +18,36 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.codec.PayloadLimit;
-import org.raftactors.codec.Replaying;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.actor.machine.MachineTraits;
 import org.raftactors.internal.actor.machine.applying.BatchBudget;
 import org.raftactors.internal.actor.machine.applying.EntryApplier;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.OfflinePost;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.RestoreFailedException;
+import org.raftactors.internal.commands.snapshot.ScratchSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.PayloadLimit;
+import org.raftactors.internal.support.codec.bounded.Replaying;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.RestoreFailedException;
-import org.raftactors.snapshot.ScratchSnapshot;
-import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -74,7 +74,7 @@ public final class Replay<C, Q, R> implements Closeable {
   private final Applier applier;
   private final BatchBudget.Share batch = BatchBudget.withoutNode();
   private final long keptResultsBytes = ProcessEnvironment.ofCaller().maxHeapBytes() / 4;
-  private HostedState hosted;
+  private ExactlyOnceState hosted;
   private AppliedDigest digest = AppliedDigest.empty();
   private LogPosition position = LogPosition.ZERO;
   private long timestampMillis;
@@ -104,7 +104,7 @@ public final class Replay<C, Q, R> implements Closeable {
     this.commands = commands;
     this.results = results;
     this.applier = new Applier(spec.partition());
-    this.hosted = HostedState.empty(spec.partition(), keptResultsBytes, 0);
+    this.hosted = ExactlyOnceState.empty(spec.partition(), keptResultsBytes, 0);
     this.machine = factory.create(context);
   }
 
@@ -126,7 +126,7 @@ public final class Replay<C, Q, R> implements Closeable {
     }
     try {
       if (snapshot != null) {
-        hosted = snapshot.hostedState(results == null ? 0 : keptResultsBytes);
+        hosted = snapshot.exactlyOnceState(results == null ? 0 : keptResultsBytes);
         snapshot.restore(machine, abandoned);
         position = snapshot.header().base().position();
         timestampMillis = snapshot.header().timestampMillis();
@@ -159,7 +159,7 @@ public final class Replay<C, Q, R> implements Closeable {
     }
     if (!digest.add(entry)) {
       throw failure("the bytes of entry " + entry.position() + " are damaged", null);
-    } else if (entry.kind() == EntryKind.HOSTED && HostedEntry.isNewer(entry.payload())) {
+    } else if (entry.kind() == EntryKind.HOSTED && ExactlyOnceEntry.isNewer(entry.payload())) {
       throw failure("a later release wrote the entry at index " + entry.index(), null);
     }
     Replaying.begin();
@@ -324,7 +324,7 @@ public final class Replay<C, Q, R> implements Closeable {
               batch);
       if (entry.kind() == EntryKind.HOSTED) {
         hasRecords |= Recorded.isIn(entry.payload());
-        applyHosted(machine, at, entry, null);
+        applyExactlyOnceEntry(machine, at, entry, null);
       } else {
         hosted.pass(entry);
       }
@@ -337,7 +337,7 @@ public final class Replay<C, Q, R> implements Closeable {
     }
 
     @Override
-    protected HostedState state() {
+    protected ExactlyOnceState state() {
       return hosted;
     }
 

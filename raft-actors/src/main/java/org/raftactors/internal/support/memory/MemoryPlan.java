@@ -10,9 +10,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.monitoring.LastingProblems;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.monitoring.LastingProblems;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -22,9 +22,9 @@ import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpConnection;
 import org.apache.pekko.io.TcpMessage;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.RemotingSockets;
 import org.raftactors.internal.support.util.Keepalive;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

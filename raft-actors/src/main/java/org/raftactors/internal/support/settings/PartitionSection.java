@@ -3,11 +3,10 @@ package org.raftactors.internal.support.settings;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import org.raftactors.PartitionSettings;
-import org.raftactors.SnapshotSettings;
-import org.raftactors.codec.PayloadLimit;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.SavedSnapshot;
-import org.raftactors.core.log.LogEntry;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.LogRetention;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.support.codec.bounded.PayloadLimit;
 
 /** Reads and checks the section that holds the {@link PartitionSettings}. */
 public final class PartitionSection {
@@ -52,7 +51,7 @@ public final class PartitionSection {
         in.text("state-machine-dispatcher"),
         readSnapshots(),
         in.count("compare-state-every"),
-        new SavedSnapshot.Retention(
+        new LogRetention(
             in.count("log-kept-entries"),
             in.size("log-kept-bytes", 1),
             in.size("log-kept-for-followers-bytes", 1),

@@ -3,8 +3,8 @@ package org.raftactors.internal.support.tracing;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.RandomAccess;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Trace;
 
 /**
  * The requests of a message to a leader, some of which have traces. The list holds these because

@@ -3,7 +3,7 @@ package org.raftactors.internal.support.tracing;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.process.ThreadContext;
 
 /** A tracing library. Any thread may call it, and any of its methods may throw. */

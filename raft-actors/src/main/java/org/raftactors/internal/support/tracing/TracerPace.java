@@ -3,7 +3,7 @@ package org.raftactors.internal.support.tracing;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

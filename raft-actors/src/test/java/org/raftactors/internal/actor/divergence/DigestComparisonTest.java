@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.divergence.DigestComparison.Verdict;
+import org.raftactors.internal.core.membership.Configuration;
 
 class DigestComparisonTest {
 

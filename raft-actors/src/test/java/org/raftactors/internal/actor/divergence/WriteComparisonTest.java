@@ -11,14 +11,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.WriteDigests;
-import org.raftactors.core.message.WriteDigests.Kind;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.WriteHistory;
 import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.WriteDigests;
+import org.raftactors.internal.core.message.WriteDigests.Kind;
 
 /** Three replicas compare their writes over a network that the test controls. */
 class WriteComparisonTest {

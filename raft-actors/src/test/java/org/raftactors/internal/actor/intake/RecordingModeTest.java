@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.shared.Peers;
-import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.format.Feature;
 
 /** When a group may make its first call, and store its first trace. */
@@ -67,7 +67,7 @@ class RecordingModeTest {
     }
 
     boolean mayCall() {
-      mode.follow(HostedProgress.NONE, 0);
+      mode.follow(ExactlyOnceProgress.NONE, 0);
       return allowed.get();
     }
 

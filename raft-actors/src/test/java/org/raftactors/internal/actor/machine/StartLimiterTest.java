@@ -21,7 +21,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.StartProgress;
 import org.raftactors.internal.actor.TestPartition;
 import org.slf4j.LoggerFactory;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.ClockReport;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.ClockReport;
 
 class ClockAlarmsTest {
 

@@ -13,26 +13,26 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendAccepted;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.TimeoutNow;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.AttachmentFormat;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
+import org.raftactors.internal.core.message.AppendAccepted;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.TimeoutNow;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.AttachmentFormat;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.format.Feature;
 
 /** Which way messages go, and which are not for this replica. */
@@ -365,7 +365,7 @@ class PeersTest {
   private static final long GROUP_OF_CLUSTER_7 = 2974602053068531283L;
 
   @Test
-  void hostedEntries_goToThoseWhoCanReadThem() {
+  void exactlyOnceEntries_goToThoseWhoCanReadThem() {
     LogEntry entry = new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.EMPTY);
     for (int level : new int[] {0, 1, Feature.NEWEST_PEER_LEVEL, 1}) {
       assertThat(

@@ -18,8 +18,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 class WriteGateTest {

@@ -9,27 +9,27 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
 import org.raftactors.PlainCodecs;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.FailureCause;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Trace;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.calls.CallValue;
 import org.raftactors.internal.commands.history.HistoryPage.End;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.FailureCause;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
 
 /** A command is a text that begins with its key and a colon. All keys share one position. */
 class HistoryScanTest {
@@ -38,7 +38,7 @@ class HistoryScanTest {
   private static final Id ANN = new Id(1, 1);
 
   private final List<LogEntry> log = new ArrayList<>();
-  private final HostedTable table = new HostedTable(1, 1 << 20);
+  private final ExactlyOnceTable table = new ExactlyOnceTable(1, 1 << 20);
   private final List<HistoryPage> pages = new ArrayList<>();
   private Codec<String> codec =
       new KeyedCodec<>(PlainCodecs.TEXT, text -> text.substring(0, text.indexOf(':')));
@@ -54,7 +54,7 @@ class HistoryScanTest {
           IntStream.range(0, i == 450 ? 130 : i % 100 / 99).mapToObj(n -> "ann:" + n).toList();
       if (!batch.isEmpty()) {
         Body body = Body.listOf(batch.stream().map(it -> Command.of(bytes(it))).toList());
-        add(EntryKind.HOSTED, Payload.of(new HostedEntry.Plain(POSITION, body).encode()));
+        add(EntryKind.HOSTED, Payload.of(new ExactlyOnceEntry.Plain(POSITION, body).encode()));
         batch.forEach(it -> expected.add(0, "APPLIED " + it));
       }
     }
@@ -66,7 +66,7 @@ class HistoryScanTest {
   @Test
   void page_ends_whenItHasReadItsBytes() {
     add(EntryKind.COMMAND, Payload.of(bytes("ann:first")));
-    Payload large = Payload.of(new HostedEntry.Plain(8, body("x".repeat(2 << 20))).encode());
+    Payload large = Payload.of(new ExactlyOnceEntry.Plain(8, body("x".repeat(2 << 20))).encode());
     IntStream.range(0, 100).forEach(i -> add(EntryKind.HOSTED, large));
 
     assertThat(history()).containsExactly("APPLIED ann:first");
@@ -77,20 +77,20 @@ class HistoryScanTest {
   @Test
   void retriesAndKeysOfTheSamePosition_areLeftOut() {
     for (Id owner : List.of(ANN, ANN, new Id(2, 2))) {
-      var once = new HostedEntry.Once(POSITION, new Id(5, 5), 0, 60_000, body("unreadable"));
+      var once = new ExactlyOnceEntry.Once(POSITION, new Id(5, 5), 0, 60_000, body("unreadable"));
       table.replay(add(EntryKind.HOSTED, Payload.of(Envelope.encode(once, owner, false))));
     }
-    record(new HostedEntry.Plain(POSITION, body("bob:secret")), done("bob"));
-    record(new HostedEntry.Plain(POSITION, body("unreadable secret")), done("bob"));
-    record(new HostedEntry.Plain(POSITION, body("ann:put off")), Verdict.Empty.NOT_RUN);
+    record(new ExactlyOnceEntry.Plain(POSITION, body("bob:secret")), done("bob"));
+    record(new ExactlyOnceEntry.Plain(POSITION, body("unreadable secret")), done("bob"));
+    record(new ExactlyOnceEntry.Plain(POSITION, body("ann:put off")), Verdict.Empty.NOT_RUN);
 
     assertThat(history()).containsExactly("APPLIED unreadable");
   }
 
   @Test
   void commandOfSeveralKeys_showsOnlyTheRowsOfThisKey() {
-    record(new HostedEntry.Plain(0, body("bob:secret")), done("bob", "ann"));
-    record(new HostedEntry.Plain(0, body("ann:both")), done("bob", "ann"));
+    record(new ExactlyOnceEntry.Plain(0, body("bob:secret")), done("bob", "ann"));
+    record(new ExactlyOnceEntry.Plain(0, body("ann:both")), done("bob", "ann"));
 
     assertThat(history()).containsExactly("APPLIED ann:both ok of ann", "APPLIED of ann");
     assertThat(pages.get(0).events().get(0).omitted()).isEqualTo(1);
@@ -99,9 +99,9 @@ class HistoryScanTest {
   @Test
   void codecsWithoutKeys_leaveOnlyCommandsWithoutChangesUnknown() {
     codec = PlainCodecs.TEXT;
-    record(new HostedEntry.Plain(0, body("put")), done("ann"));
-    record(new HostedEntry.Plain(0, body("other")), done("bob"));
-    record(new HostedEntry.Plain(0, body("throw")), failed(0));
+    record(new ExactlyOnceEntry.Plain(0, body("put")), done("ann"));
+    record(new ExactlyOnceEntry.Plain(0, body("other")), done("bob"));
+    record(new ExactlyOnceEntry.Plain(0, body("throw")), failed(0));
 
     assertThat(history()).containsExactly("APPLIED put ok of ann");
     assertThat(pages.get(0).keyless()).isEqualTo(1);
@@ -110,9 +110,9 @@ class HistoryScanTest {
   @Test
   void commandOfSeveralKeys_isNotCalledForeign_ifTheCodecsNameNoKeys() {
     codec = PlainCodecs.TEXT;
-    record(new HostedEntry.Plain(0, body("plain")), done("ann", "bob"));
-    record(new HostedEntry.Plain(POSITION, body("in order")), done("ann", "bob"));
-    record(new HostedEntry.Plain(POSITION + 1, body("for bob")), done("ann", "bob"));
+    record(new ExactlyOnceEntry.Plain(0, body("plain")), done("ann", "bob"));
+    record(new ExactlyOnceEntry.Plain(POSITION, body("in order")), done("ann", "bob"));
+    record(new ExactlyOnceEntry.Plain(POSITION + 1, body("for bob")), done("ann", "bob"));
 
     assertThat(history())
         .containsExactly("APPLIED of ann", "APPLIED in order ok of ann", "APPLIED plain ok of ann");
@@ -131,7 +131,7 @@ class HistoryScanTest {
             second.before(),
             second.followedBy(3, bytes("ann:later")).noting(second))) {
       Body reset = Body.carrying(Packet.Kind.RESET, List.of(wanted.none(), wanted));
-      add(EntryKind.HOSTED, Payload.of(new HostedEntry.Plain(POSITION, reset).encode()));
+      add(EntryKind.HOSTED, Payload.of(new ExactlyOnceEntry.Plain(POSITION, reset).encode()));
     }
 
     assertThat(history()).containsExactly("DROPPED", "DROPPED");
@@ -144,7 +144,8 @@ class HistoryScanTest {
         List.of(
             Letter.none("bob", "ann").followedBy(1, bytes("ann:innocent")),
             Letter.none("cid", "ann").followedBy(1, bytes("ann:bad")));
-    var delivery = new HostedEntry.Plain(POSITION, Body.carrying(Packet.Kind.DELIVER, letters));
+    var delivery =
+        new ExactlyOnceEntry.Plain(POSITION, Body.carrying(Packet.Kind.DELIVER, letters));
     record(delivery, new Verdict.Failed(1, new Failure.TooSlow()));
     record(delivery, failed(1));
     record(delivery, failed(1));
@@ -163,7 +164,7 @@ class HistoryScanTest {
         new Failure.Caused(
             FailureCause.COMMAND_FAILED, Changes.OutcomeTooLargeException.STORED_NAME);
     record(
-        new HostedEntry.Plain(POSITION, Body.carrying(Packet.Kind.DELIVER, letters)),
+        new ExactlyOnceEntry.Plain(POSITION, Body.carrying(Packet.Kind.DELIVER, letters)),
         new Verdict.Failed(1, tooLarge));
 
     assertThat(history()).isEmpty();
@@ -176,7 +177,7 @@ class HistoryScanTest {
           List.of(
               CallOutcome.letter("ann", "id", bytes(answer)),
               CallOutcome.letter("bob", "other", bytes("bob:secret")));
-      var request = new HostedEntry.Plain(POSITION, CallOutcome.carrying(outcomes));
+      var request = new ExactlyOnceEntry.Plain(POSITION, CallOutcome.carrying(outcomes));
       add(EntryKind.HOSTED, Payload.of(request.encode()));
     }
 
@@ -191,9 +192,9 @@ class HistoryScanTest {
     byte[] call = CallValue.of(1, bytes("charge"), bytes("card"));
     changes.add(Changes.Kind.CALL, bytes("ann"), bytes("id"), call);
     Verdict.Run run = new Verdict.Run(bytes("ok"), changes.endCommand(trace));
-    record(new HostedEntry.Plain(POSITION, body("ann:order")), new Verdict.Done(List.of(run)));
+    record(new ExactlyOnceEntry.Plain(POSITION, body("ann:order")), new Verdict.Done(List.of(run)));
     Letter outcome = CallOutcome.letter("ann", "id", bytes("ann:paid")).traced(trace);
-    var request = new HostedEntry.Plain(POSITION, CallOutcome.carrying(List.of(outcome)));
+    var request = new ExactlyOnceEntry.Plain(POSITION, CallOutcome.carrying(List.of(outcome)));
     add(EntryKind.HOSTED, Payload.of(request.encode()));
 
     assertThat(Changes.traceOf(run.changes())).isEqualTo(trace);
@@ -221,7 +222,7 @@ class HistoryScanTest {
     return new Verdict.Done(List.of(new Verdict.Run(bytes("ok"), changes.endCommand())));
   }
 
-  private void record(HostedEntry request, Verdict verdict) {
+  private void record(ExactlyOnceEntry request, Verdict verdict) {
     Recorded record = new Recorded(verdict, 0, 0, 0, Recorded.NO_ID);
     add(EntryKind.HOSTED, record.around(Payload.of(request.encode())));
   }

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The pace of one sweep in virtual time, over marks that are old and never go away. */
 class PairSweepTest implements PairSweep.Host, Carrier {

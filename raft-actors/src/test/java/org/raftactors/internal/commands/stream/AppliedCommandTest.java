@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
 import org.raftactors.Committed;
 import org.raftactors.Token;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
 
 class AppliedCommandTest {
 
@@ -70,7 +70,7 @@ class AppliedCommandTest {
     others.add(Changes.Kind.DELETE, new byte[] {'j'}, new byte[1], new byte[0]);
     byte[] expected = others.endCommand();
     var verdict = new Verdict.Done(List.of(new Verdict.Run(null, all.endCommand())));
-    var request = new HostedEntry.Plain(0, Body.of(Command.of(new byte[1])));
+    var request = new ExactlyOnceEntry.Plain(0, Body.of(Command.of(new byte[1])));
     Payload record =
         new Recorded(verdict, 0, 0, 0, Recorded.NO_ID).around(Payload.of(request.encode()));
 

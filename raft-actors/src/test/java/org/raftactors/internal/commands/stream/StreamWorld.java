@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.LogStreamException;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
-import org.raftactors.testkit.actors.EventQueue;
+import org.raftactors.testkit.internal.actors.EventQueue;
 
 /** Real cursors and feeds in virtual time, on a network that loses, repeats and delays. */
 final class StreamWorld {

@@ -6,9 +6,9 @@ import java.lang.reflect.Proxy;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
 import org.raftactors.internal.network.link.ReplicaLinks;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
 
 class ClientLinkTest {
 

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.PeerFrames;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.security.FirstBytes;
-import org.raftactors.security.NodeTls;
-import org.raftactors.security.TestCa;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.support.codec.PeerFrames;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.security.FirstBytes;
+import org.raftactors.internal.support.security.NodeTls;
+import org.raftactors.internal.support.security.TestCa;
 
 @Tag("long")
 class FuzzedLinkPortTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
-import org.raftactors.codec.LinkAddress;
+import org.raftactors.internal.support.codec.LinkAddress;
 
 class LinkGreetingTest {
 

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
 
 class SilentClientLinkTest {
 

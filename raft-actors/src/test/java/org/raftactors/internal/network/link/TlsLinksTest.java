@@ -26,18 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.RaftPartition;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.PeerFrames;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.security.NodeTls;
-import org.raftactors.security.TestCa;
-import org.raftactors.security.TestCa.Node;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.PeerFrames;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.security.NodeTls;
+import org.raftactors.internal.support.security.TestCa;
+import org.raftactors.internal.support.security.TestCa.Node;
 
 @Tag("long")
 class TlsLinksTest {

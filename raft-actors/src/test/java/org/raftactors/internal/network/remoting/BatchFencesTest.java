@@ -10,8 +10,8 @@ import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.ProposeBatch;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 class BatchFencesTest {
 

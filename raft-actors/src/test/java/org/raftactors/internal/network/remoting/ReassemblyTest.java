@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.internal.support.codec.MessagePart;
 import org.raftactors.internal.support.memory.HeapShare;
 
 class ReassemblyTest {

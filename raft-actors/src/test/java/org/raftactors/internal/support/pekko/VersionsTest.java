@@ -111,10 +111,10 @@ class VersionsTest {
     Path own = Path.of("src/main/java/org/raftactors/internal/support/pekko/FoundPekko.java");
     Path ofStore =
         Path.of("../raft-persistence-rocksdb/src/main/java/org/raftactors/persistence/rocksdb")
-            .resolve("pekko/FoundPekko.java");
+            .resolve("internal/pekko/FoundPekko.java");
     assertThat(
             Files.readString(ofStore)
-                .replace("persistence.rocksdb.pekko;", "internal.support.pekko;"))
+                .replace("persistence.rocksdb.internal.pekko;", "internal.support.pekko;"))
         .isEqualTo(Files.readString(own));
   }
 

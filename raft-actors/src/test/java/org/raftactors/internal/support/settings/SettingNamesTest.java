@@ -44,7 +44,13 @@ class SettingNamesTest {
   void settingsOfAbsentModules_areAccepted() throws IOException {
     Config all = ConfigFactory.empty();
     for (String module :
-        List.of("", "admin", "persistence", "spring", "state", "../raft-persistence-rocksdb")) {
+        List.of(
+            "",
+            "admin",
+            "persistence",
+            "spring",
+            "../raft-actors/state",
+            "../raft-persistence-rocksdb")) {
       Path file = Path.of("../raft-cluster-bridge", module, "src/main/resources/reference.conf");
       all = all.withFallback(ConfigFactory.parseString(Files.readString(file)));
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** What a slow tracer may take from the threads of requests. */

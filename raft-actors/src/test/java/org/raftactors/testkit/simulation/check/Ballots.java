@@ -1,7 +1,7 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Leaders and votes of every term. A vote is recorded when it is durable or leaves in a message.

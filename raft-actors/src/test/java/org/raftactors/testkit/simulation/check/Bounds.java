@@ -1,10 +1,10 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogEntry;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendRequest;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.message.AppendRequest;
 
 /** Limits of the memory of one incarnation of a replica, derived from its settings. */
 public final class Bounds {

@@ -1,11 +1,11 @@
 package org.raftactors.testkit.simulation.check;
 
 import java.util.List;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.PreVoteRequest;
-import org.raftactors.core.message.TimeoutNow;
-import org.raftactors.core.message.VoteRequest;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.message.PreVoteRequest;
+import org.raftactors.internal.core.message.TimeoutNow;
+import org.raftactors.internal.core.message.VoteRequest;
 
 /**
  * Checks how terms begin. Only voters campaign, with the pre-votes of a majority or because their

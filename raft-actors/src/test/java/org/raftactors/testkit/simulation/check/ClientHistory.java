@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.testkit.internal.linearizability.Witness;
 import org.raftactors.testkit.linearizability.LinearizabilityChecker;
 import org.raftactors.testkit.linearizability.Operation;
 import org.raftactors.testkit.linearizability.SequentialModel;
 import org.raftactors.testkit.linearizability.Verdict;
-import org.raftactors.testkit.linearizability.Witness;
 
 /** Records the clients' operations with their results, and checks that they are linearizable. */
 public final class ClientHistory {

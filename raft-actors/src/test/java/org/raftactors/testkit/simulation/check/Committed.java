@@ -2,11 +2,11 @@ package org.raftactors.testkit.simulation.check;
 
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * The committed entries. Checks that each is on the disks of a majority when it is first committed,

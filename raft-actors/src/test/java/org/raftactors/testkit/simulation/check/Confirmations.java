@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.ReadIndexRequest;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.ReadIndexRequest;
 
 /**
  * Which heartbeats of each leader its followers have taken: a read counts only if a majority took

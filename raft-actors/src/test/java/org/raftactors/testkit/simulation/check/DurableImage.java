@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
 
 /**
  * A deliberately dumb image of what a replica's journal holds: the truth that safety is judged by.

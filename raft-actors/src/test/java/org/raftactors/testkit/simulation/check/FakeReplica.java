@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.Cores;
-import org.raftactors.core.Effect;
-import org.raftactors.core.Proposal;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.PendingWrite;
-import org.raftactors.core.write.WriteMark;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.Cores;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.PendingWrite;
+import org.raftactors.internal.core.write.WriteMark;
 
 /** A real core whose disk may hold something else than the core was told. */
 final class FakeReplica implements ReplicaView {

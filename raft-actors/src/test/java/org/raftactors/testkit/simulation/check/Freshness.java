@@ -3,9 +3,9 @@ package org.raftactors.testkit.simulation.check;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Freshness that one incarnation of a replica can prove, on its own clock.

@@ -1,10 +1,10 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Members that each log states, read from the entries themselves. A configuration counts from its

@@ -5,11 +5,11 @@ import static org.raftactors.testkit.simulation.check.FakeReplica.violated;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
 
 /** Answers to clients, entries in the logs, and votes: one fact at a time. */
 class OutcomesTest {

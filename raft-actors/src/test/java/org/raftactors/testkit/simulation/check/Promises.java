@@ -2,18 +2,18 @@ package org.raftactors.testkit.simulation.check;
 
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendAccepted;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.PreVoteRequest;
-import org.raftactors.core.message.PreVoteResponse;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.TimeoutNow;
-import org.raftactors.core.message.VoteRequest;
-import org.raftactors.core.message.VoteResponse;
-import org.raftactors.core.write.HardState;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.message.AppendAccepted;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.PreVoteRequest;
+import org.raftactors.internal.core.message.PreVoteResponse;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.TimeoutNow;
+import org.raftactors.internal.core.message.VoteRequest;
+import org.raftactors.internal.core.message.VoteResponse;
+import org.raftactors.internal.core.write.HardState;
 
 /** Checks that everything a message promises is on the sender's disk when the message leaves. */
 public final class Promises {

@@ -1,6 +1,6 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
 
 /** The command of a write as bytes: who asks, what for, and padding so that sizes differ. */
 public final class RegisterCommand {

@@ -1,8 +1,8 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.CoreSettings;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendRequest;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.message.AppendRequest;
 
 /**
  * Checks that a leader repeats an append only after the follower has answered, or after a heartbeat

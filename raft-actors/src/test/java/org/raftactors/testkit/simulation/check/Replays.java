@@ -2,10 +2,10 @@ package org.raftactors.testkit.simulation.check;
 
 import java.util.Arrays;
 import java.util.List;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.write.Written;
 
 /** Compares what replaying a journal gives with what is in memory. */
 final class Replays {

@@ -1,8 +1,8 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.RaftLog;
 
 /** View of a replica for the checks. */
 public interface ReplicaView {

@@ -1,6 +1,6 @@
 package org.raftactors.testkit.simulation.check;
 
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * One thing that a client asks one replica for: the waiter that the core holds. It is answered

@@ -2,8 +2,8 @@ package org.raftactors.testkit.simulation.check;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
 
 /** All requests of a schedule: each gets one answer, and the truth. */
 public final class Requests {

@@ -2,23 +2,23 @@ package org.raftactors.testkit.simulation.check;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.PreVoteRequest;
-import org.raftactors.core.message.PreVoteResponse;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.VoteRequest;
-import org.raftactors.core.message.VoteResponse;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.PreVoteRequest;
+import org.raftactors.internal.core.message.PreVoteResponse;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.VoteRequest;
+import org.raftactors.internal.core.message.VoteResponse;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.Written;
 
 /**
  * The safety of the whole cluster, judged after every step of a replica. Incremental: a step that

@@ -3,7 +3,7 @@ package org.raftactors.testkit.simulation.plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.raftactors.core.CoreSettings;
+import org.raftactors.internal.core.CoreSettings;
 import org.raftactors.testkit.simulation.check.Request;
 
 /** Turns leases on in a schedule, and makes most of its reads use a lease or a token. */

@@ -2,9 +2,9 @@ package org.raftactors.testkit.simulation.plan;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * The shape of one schedule. Durations are virtual nanoseconds, chances are in thousandths.

@@ -1,7 +1,7 @@
 package org.raftactors.testkit.simulation.plan;
 
 import java.util.SplittableRandom;
-import org.raftactors.core.CoreSettings;
+import org.raftactors.internal.core.CoreSettings;
 import org.raftactors.testkit.simulation.plan.Parameters.Disk;
 import org.raftactors.testkit.simulation.plan.Parameters.Host;
 import org.raftactors.testkit.simulation.plan.Parameters.Load;

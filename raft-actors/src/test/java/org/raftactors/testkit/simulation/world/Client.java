@@ -3,7 +3,7 @@ package org.raftactors.testkit.simulation.world;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Operation;

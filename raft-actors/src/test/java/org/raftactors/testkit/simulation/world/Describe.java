@@ -1,11 +1,11 @@
 package org.raftactors.testkit.simulation.world;
 
 import java.util.List;
-import org.raftactors.core.Effect;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.testkit.simulation.check.Requests;
 
 /** Texts of messages, events and effects for a trace. */

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.Effect;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.PendingWrite;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.PendingWrite;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.testkit.simulation.check.DurableImage;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
@@ -94,7 +94,8 @@ final class Disk {
   /**
    * Begins a write.
    *
-   * @throws org.raftactors.core.invariant.InvariantViolation if it does not follow on the last one
+   * @throws org.raftactors.internal.core.invariant.InvariantViolation if it does not follow on the
+   *     last one
    */
   void start(PendingWrite write) {
     if (inFlight != null) {
@@ -269,8 +270,8 @@ final class Disk {
               state.commitHint(),
               state.lastTimestampMillis(),
               state.writtenBytes(),
-              state.firstHostedIndex(),
-              state.lastHostedIndex(),
+              state.firstExactlyOnceIndex(),
+              state.lastExactlyOnceIndex(),
               state.writeMark());
     }
   }

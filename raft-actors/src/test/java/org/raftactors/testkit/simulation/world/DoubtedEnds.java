@@ -3,9 +3,9 @@ package org.raftactors.testkit.simulation.world;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.Role;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Seeds;
 

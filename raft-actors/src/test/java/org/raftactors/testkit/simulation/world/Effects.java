@@ -1,11 +1,11 @@
 package org.raftactors.testkit.simulation.world;
 
 import java.util.function.Consumer;
-import org.raftactors.core.Effect;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.ReadIndexRequest;
+import org.raftactors.Role;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.ReadIndexRequest;
 import org.raftactors.testkit.simulation.check.Request;
 
 /** Does what a core wants done, in order, as the partition actor does. */

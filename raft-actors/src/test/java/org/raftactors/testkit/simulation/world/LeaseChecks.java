@@ -2,16 +2,16 @@ package org.raftactors.testkit.simulation.world;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.message.PreVoteResponse;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.VoteRequest;
-import org.raftactors.core.write.HardState;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Quorum;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.message.PreVoteResponse;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.VoteRequest;
+import org.raftactors.internal.core.write.HardState;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
 

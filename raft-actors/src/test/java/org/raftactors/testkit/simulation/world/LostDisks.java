@@ -1,11 +1,11 @@
 package org.raftactors.testkit.simulation.world;
 
 import java.util.SplittableRandom;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.Wake;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.Wake;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.testkit.simulation.check.DurableImage;
 import org.raftactors.testkit.simulation.check.Majority;
 import org.raftactors.testkit.simulation.plan.Seeds;

@@ -1,7 +1,7 @@
 package org.raftactors.testkit.simulation.world;
 
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.testkit.simulation.check.Majority;
 
 /** Draws which snapshots a start does not find, or not as they were. */

@@ -1,15 +1,15 @@
 package org.raftactors.testkit.simulation.world;
 
-import org.raftactors.core.message.AppendAccepted;
-import org.raftactors.core.message.AppendRejected;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.message.PreVoteResponse;
-import org.raftactors.core.message.RaftMessage;
-import org.raftactors.core.message.ReadIndexResponse;
-import org.raftactors.core.message.SleepResponse;
-import org.raftactors.core.message.TimeoutNow;
-import org.raftactors.core.message.VoteResponse;
-import org.raftactors.testkit.actors.EventQueue;
+import org.raftactors.internal.core.message.AppendAccepted;
+import org.raftactors.internal.core.message.AppendRejected;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.message.PreVoteResponse;
+import org.raftactors.internal.core.message.RaftMessage;
+import org.raftactors.internal.core.message.ReadIndexResponse;
+import org.raftactors.internal.core.message.SleepResponse;
+import org.raftactors.internal.core.message.TimeoutNow;
+import org.raftactors.internal.core.message.VoteResponse;
+import org.raftactors.testkit.internal.actors.EventQueue;
 import org.raftactors.testkit.simulation.plan.Parameters;
 import org.raftactors.testkit.simulation.plan.Seeds;
 

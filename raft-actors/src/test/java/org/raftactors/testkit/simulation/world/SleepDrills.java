@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.raftactors.core.CoreSettings;
-import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.sleep.WakeCause;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
 

@@ -1,6 +1,6 @@
 package org.raftactors.testkit.simulation.world;
 
-import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.internal.core.log.SnapshotBase;
 
 /**
  * Content of a snapshot: the registers, and the hash of everything that was applied to them. It

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.core.write.DurableState;
 
 /**
  * The snapshots on one replica's disk, each of them complete. They outlive all crashes, but may be

@@ -2,7 +2,7 @@ package org.raftactors.testkit.simulation.world;
 
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.RaftCore;
+import org.raftactors.internal.core.RaftCore;
 import org.raftactors.testkit.simulation.plan.Parameters;
 
 /**

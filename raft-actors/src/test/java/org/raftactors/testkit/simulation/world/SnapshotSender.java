@@ -2,7 +2,7 @@ package org.raftactors.testkit.simulation.world;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.Effect;
+import org.raftactors.internal.core.Effect;
 import org.raftactors.testkit.simulation.plan.Parameters;
 
 /**

@@ -1,10 +1,10 @@
 package org.raftactors.testkit.simulation.world;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.SavedSnapshot;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.SavedSnapshot;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.testkit.simulation.check.Property;
 import org.raftactors.testkit.simulation.check.Violation;
 import org.raftactors.testkit.simulation.plan.Parameters;

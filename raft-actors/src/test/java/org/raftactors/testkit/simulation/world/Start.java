@@ -1,9 +1,9 @@
 package org.raftactors.testkit.simulation.world;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.write.DurableState;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.DurableState;
 
 /**
  * Initial state of a state machine, chosen as in production: from its own storage if that reaches

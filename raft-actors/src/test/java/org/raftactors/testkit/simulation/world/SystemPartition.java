@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Decisions about the members: which are wanted, and which ids are given. It never fails here, but

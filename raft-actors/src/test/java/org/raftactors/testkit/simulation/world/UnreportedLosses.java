@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.message.HeartbeatAck;
-import org.raftactors.core.message.RaftMessage;
+import org.raftactors.internal.core.message.HeartbeatAck;
+import org.raftactors.internal.core.message.RaftMessage;
 
 /**
  * Losses of state that a leader cannot know of, since no answer from after the loss has reached it.

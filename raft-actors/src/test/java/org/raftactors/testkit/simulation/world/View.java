@@ -2,8 +2,8 @@ package org.raftactors.testkit.simulation.world;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Knowledge of the system partition about the members, as of one moment. Nodes and controllers may

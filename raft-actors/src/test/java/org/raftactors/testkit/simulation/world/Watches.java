@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.Asleep;
-import org.raftactors.core.sleep.SleepWatch;
-import org.raftactors.core.sleep.WakeCause;
-import org.raftactors.core.sleep.WakeRules;
+import org.raftactors.internal.core.sleep.Asleep;
+import org.raftactors.internal.core.sleep.SleepWatch;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.core.sleep.WakeRules;
 import org.raftactors.testkit.simulation.plan.Seeds;
 
 /**

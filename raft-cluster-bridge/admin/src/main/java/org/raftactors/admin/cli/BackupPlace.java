@@ -6,14 +6,14 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupName;
-import org.raftactors.backup.BackupReader;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.StoredBackup;
 import org.raftactors.cluster.internal.operations.archive.LogArchive;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupName;
+import org.raftactors.internal.commands.backup.BackupReader;
+import org.raftactors.internal.commands.backup.StoredBackup;
 
 /**
  * One backup as a command line names it: a file, or an object such as {@code

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -2,8 +2,8 @@ package org.raftactors.admin.cli;
 
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.admin.commandline.BadArgumentException;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
+import org.raftactors.internal.support.monitoring.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

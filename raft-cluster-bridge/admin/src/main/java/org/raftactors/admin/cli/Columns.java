@@ -2,7 +2,7 @@ package org.raftactors.admin.cli;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** Lays out tables for the terminal. */
 final class Columns {

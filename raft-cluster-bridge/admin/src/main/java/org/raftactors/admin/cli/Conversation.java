@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.raftactors.admin.commandline.BadArgumentException;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * The requests and the output of one command about partitions. It stays with the node that has

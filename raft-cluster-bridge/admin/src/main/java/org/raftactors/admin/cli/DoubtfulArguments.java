@@ -2,11 +2,11 @@ package org.raftactors.admin.cli;
 
 import java.io.File;
 import java.util.List;
-import org.raftactors.admin.commandline.BadArgumentException;
-import org.raftactors.admin.commandline.CommandLines;
-import org.raftactors.backup.DoubtfulPlaces;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
+import org.raftactors.admin.internal.commandline.CommandLines;
+import org.raftactors.internal.commands.backup.DoubtfulPlaces;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ShellWord;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

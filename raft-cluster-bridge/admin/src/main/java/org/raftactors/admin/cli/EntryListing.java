@@ -10,11 +10,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.admin.commandline.BadArgumentException;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /** Prints a range of a log while it is read: a line of text or a JSON object for each entry. */
 final class EntryListing {

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

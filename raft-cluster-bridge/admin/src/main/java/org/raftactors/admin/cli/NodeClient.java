@@ -16,7 +16,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.admin.auth.BrowserGuard;
+import org.raftactors.admin.internal.auth.BrowserGuard;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
 
 /** Sends requests to the operators' routes of nodes, each request once. */
 final class NodeClient {

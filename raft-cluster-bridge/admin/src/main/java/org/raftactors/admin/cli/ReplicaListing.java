@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
 
 /** The replicas of a stopped node, as text and as JSON. */
 record ReplicaListing(

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.cluster.NodeData;
-import org.raftactors.inspect.Finding;
+import org.raftactors.internal.offline.inspect.Finding;
 import picocli.CommandLine.Option;
 
 /** Arguments and output that the commands for the data of a stopped node share. */

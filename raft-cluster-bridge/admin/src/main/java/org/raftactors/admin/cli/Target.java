@@ -2,7 +2,8 @@ package org.raftactors.admin.cli;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
+import org.raftactors.admin.internal.commandline.NodeAddresses;
 import picocli.CommandLine.Option;
 
 /** The nodes that a command asks, and where its results go. Picocli mixes it into the command. */

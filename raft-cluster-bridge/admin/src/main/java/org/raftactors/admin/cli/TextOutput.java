@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupLabel;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.commands.backup.BackupLabel;
+import org.raftactors.internal.support.monitoring.LogText;
 import picocli.CommandLine.Command;
 
 /** The results of commands as text for people, and problems as one line each. */

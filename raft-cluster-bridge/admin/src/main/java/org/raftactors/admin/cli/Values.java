@@ -7,11 +7,11 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
-import org.raftactors.admin.commandline.BadArgumentException;
-import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.admin.internal.commandline.BadArgumentException;
+import org.raftactors.admin.internal.commandline.CommandLines;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.StoreProvider;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.commands.backup.StoreProvider;
+import org.raftactors.internal.support.monitoring.LogText;
 import picocli.CommandLine;
 
 /** Reads the values of arguments. The name of the argument begins each error message. */

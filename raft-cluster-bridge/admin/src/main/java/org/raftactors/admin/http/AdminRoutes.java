@@ -7,8 +7,9 @@ import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.raftactors.admin.auth.Access;
-import org.raftactors.admin.auth.TokenGuard;
+import org.raftactors.admin.internal.auth.Access;
+import org.raftactors.admin.internal.auth.TokenGuard;
+import org.raftactors.admin.internal.http.UnguardedRoutes;
 
 /**
  * Routes for operators: a node's partitions, data, health and view of the cluster, a snapshot of a

@@ -22,13 +22,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
 import org.raftactors.SnapshotResult;
-import org.raftactors.admin.http.FakeNode;
-import org.raftactors.backup.BackupSource;
-import org.raftactors.backup.BackupStream;
+import org.raftactors.admin.internal.commandline.ClientCredentials;
+import org.raftactors.admin.internal.http.FakeNode;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.commands.backup.BackupSource;
+import org.raftactors.internal.commands.backup.BackupStream;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Command lines against a node that is as the test wants it. */
 class AdminToolTest {

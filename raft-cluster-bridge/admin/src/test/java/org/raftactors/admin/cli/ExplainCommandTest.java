@@ -15,8 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.raftactors.admin.http.Explanations;
-import org.raftactors.admin.http.FakeNode;
+import org.raftactors.admin.internal.http.Explanations;
+import org.raftactors.admin.internal.http.FakeNode;
 import org.raftactors.fixtures.Await;
 
 /** The command and its routes, against nodes that are as the test wants them. */

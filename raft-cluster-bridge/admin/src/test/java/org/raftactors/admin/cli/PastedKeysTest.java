@@ -21,10 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.admin.internal.commandline.CommandLines;
 import org.raftactors.fixtures.Bash;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** What the tool prints goes through a real bash, and back into the tool. */
 class PastedKeysTest {

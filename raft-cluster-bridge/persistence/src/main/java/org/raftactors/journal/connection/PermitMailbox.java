@@ -14,7 +14,8 @@ import org.apache.pekko.dispatch.NodeMessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.journal.pekko.Internals;
+import org.raftactors.journal.internal.connection.RecoveryPermits;
+import org.raftactors.journal.internal.pekko.Internals;
 import scala.Option;
 
 /**

@@ -1,4 +1,4 @@
-/** What all plugins share: the way to the cluster, and the bytes of events and states. */
+/** The mailbox that limits recoveries. It cannot move, because settings have its name. */
 @InternalApi
 @NullMarked
 package org.raftactors.journal.connection;

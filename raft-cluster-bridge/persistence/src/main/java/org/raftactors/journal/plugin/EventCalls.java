@@ -9,16 +9,17 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
-import org.raftactors.journal.connection.CallOrder;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.JournalSettings;
-import org.raftactors.journal.connection.Texts;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Change;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.journal.internal.connection.CallOrder;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.connection.JournalSettings;
+import org.raftactors.journal.internal.connection.Texts;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Change;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.writing.Instance;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Writes and deletes the events of entities. */

@@ -14,7 +14,8 @@ import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySlice
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.stream.javadsl.Source;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.writing.Outcomes;
 import scala.jdk.javaapi.FutureConverters;
 
 /** The durable state store for Java. */

@@ -6,8 +6,11 @@ import java.util.function.Consumer;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.pekko.UnrejectingJournal;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.pekko.UnrejectingJournal;
+import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.Instance;
+import org.raftactors.journal.internal.writing.Outcomes;
 import scala.concurrent.Future;
 
 /**

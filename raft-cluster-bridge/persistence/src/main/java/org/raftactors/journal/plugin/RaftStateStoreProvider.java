@@ -3,7 +3,7 @@ package org.raftactors.journal.plugin;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.javadsl.DurableStateStore;
-import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.internal.connection.Connection;
 
 /** The durable state plugin. The stores for Java and Scala share what they know of deletions. */
 public final class RaftStateStoreProvider implements DurableStateStoreProvider {

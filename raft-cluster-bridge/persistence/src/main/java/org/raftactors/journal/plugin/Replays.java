@@ -6,16 +6,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.JournalException;
-import org.raftactors.journal.connection.CallOrder;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.Handover;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Stored;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.journal.internal.connection.CallOrder;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.connection.Handover;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Stored;
 
 /**
  * Replays the events of entities. Pekko first asks for the highest number, and then for the events.

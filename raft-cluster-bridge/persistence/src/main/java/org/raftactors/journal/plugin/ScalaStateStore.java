@@ -11,10 +11,11 @@ import org.apache.pekko.persistence.query.typed.scaladsl.DurableStateStoreBySlic
 import org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
-import org.raftactors.journal.machine.Slices;
-import org.raftactors.journal.pekko.Internals;
-import org.raftactors.journal.streams.Queries;
-import org.raftactors.journal.streams.StateQueries;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.pekko.Internals;
+import org.raftactors.journal.internal.streams.Queries;
+import org.raftactors.journal.internal.streams.StateQueries;
+import org.raftactors.journal.internal.writing.Outcomes;
 import scala.collection.immutable.Range;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;

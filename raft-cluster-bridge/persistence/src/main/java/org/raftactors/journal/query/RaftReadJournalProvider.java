@@ -4,10 +4,10 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
-import org.raftactors.journal.pekko.JournalVersions;
+import org.raftactors.journal.internal.pekko.JournalVersions;
+import org.raftactors.journal.internal.streams.EventQueries;
+import org.raftactors.journal.internal.streams.Queries;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
-import org.raftactors.journal.streams.EventQueries;
-import org.raftactors.journal.streams.Queries;
 
 /** The read journal plugin, {@code raft-actors.persistence.replicated.query}. */
 public final class RaftReadJournalProvider implements ReadJournalProvider {

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
@@ -20,20 +19,21 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.InitialKeys;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.files.SimulatedDisk;
-import org.raftactors.journal.connection.Modes;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.JournalMachine;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.support.util.KeySpace;
+import org.raftactors.journal.internal.connection.Modes;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.JournalMachine;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Slices;
 import org.raftactors.state.DiskMachine;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /** Reads the journal in a backup file without a cluster, so that a run can judge many backups. */
 final class BackedUpJournal {

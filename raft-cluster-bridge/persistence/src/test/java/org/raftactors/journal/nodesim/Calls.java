@@ -31,12 +31,12 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.pekko.PluginProtocol;
-import org.raftactors.journal.plugin.Deletions;
-import org.raftactors.journal.plugin.SnapshotCalls;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.pekko.PluginProtocol;
+import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.SnapshotCalls;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
 

@@ -29,8 +29,8 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.journal.connection.JournalSettings;
-import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.internal.connection.JournalSettings;
+import org.raftactors.journal.internal.machine.Command;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
 

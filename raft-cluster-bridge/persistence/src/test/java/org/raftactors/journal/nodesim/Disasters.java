@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition.Loss;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -27,9 +29,7 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.cluster.recovery.PlannedPartition.Loss;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.internal.connection.Connection;
 import org.raftactors.journal.nodesim.Points.Copy;
 
 /**

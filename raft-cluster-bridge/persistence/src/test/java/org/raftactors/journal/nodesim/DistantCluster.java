@@ -7,14 +7,14 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.nodesim.machine.Caller;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.JournalCluster;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.reading.QuerySettings;
-import org.raftactors.journal.streams.Queries;
-import org.raftactors.journal.streams.StateQueries;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.connection.JournalCluster;
+import org.raftactors.journal.internal.connection.QuerySettings;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.streams.Queries;
+import org.raftactors.journal.internal.streams.StateQueries;
 
 /** The journal as a process sees it whose reads take longer than several writes of an entity. */
 record DistantCluster(Caller at, JournalCluster near) implements JournalCluster {

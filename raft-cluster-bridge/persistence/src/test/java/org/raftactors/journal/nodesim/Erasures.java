@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.journal.JournalException;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.plugin.Deletions;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.writing.Deletions;
 
 /**
  * Erases running entities in the storms, as {@code JournalAdmin erase} does. An erasure with an

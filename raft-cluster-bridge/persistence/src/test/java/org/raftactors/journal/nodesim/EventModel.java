@@ -19,9 +19,9 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Slices;
-import org.raftactors.journal.machine.Stamps;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.machine.Stamps;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import scala.Option;
 

@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
 import org.raftactors.journal.query.scaladsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
 import scala.Option;

@@ -24,15 +24,15 @@ import org.raftactors.cluster.nodesim.resources.SmallSteps;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.ConnectionParts;
-import org.raftactors.journal.connection.JournalSetup;
-import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.connection.ConnectionParts;
+import org.raftactors.journal.internal.connection.JournalSetup;
+import org.raftactors.journal.internal.connection.QuerySettings;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.streams.EventQueries;
+import org.raftactors.journal.internal.streams.Queries;
+import org.raftactors.journal.internal.streams.StateQueries;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
-import org.raftactors.journal.reading.QuerySettings;
-import org.raftactors.journal.streams.EventQueries;
-import org.raftactors.journal.streams.Queries;
-import org.raftactors.journal.streams.StateQueries;
 
 /** The processes of the application: the nodes, and the processes in the mode client. */
 final class Hosts {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.journal.JournalException;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.moving.OldJournal;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.moving.OldJournal;
 import org.raftactors.journal.nodesim.History.Write;
 
 /**

@@ -36,10 +36,10 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.tour.Visit;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
 
 /** One run of the journal on real nodes: founding, storms and calms, and a final healing. */
 final class JournalRun {

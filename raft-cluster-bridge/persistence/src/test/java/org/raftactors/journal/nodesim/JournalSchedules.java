@@ -27,8 +27,8 @@ import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.StateFault;
-import org.raftactors.journal.connection.JournalSettings;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.journal.internal.connection.JournalSettings;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Draws the schedules for the journal.

@@ -12,9 +12,9 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.RaftLease;
-import org.raftactors.journal.connection.Leases;
-import org.raftactors.journal.lease.LeaseAnswer;
-import org.raftactors.journal.lease.LeaseCommand;
+import org.raftactors.journal.internal.connection.Leases;
+import org.raftactors.journal.internal.lease.LeaseAnswer;
+import org.raftactors.journal.internal.lease.LeaseCommand;
 
 /**
  * The stops of a tour for the lease. Each stop has a lease of its own.

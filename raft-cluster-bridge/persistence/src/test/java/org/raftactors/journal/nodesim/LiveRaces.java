@@ -14,12 +14,12 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.tour.Visit;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.streams.Queries;
+import org.raftactors.journal.internal.streams.StateQueries;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
-import org.raftactors.journal.streams.Queries;
-import org.raftactors.journal.streams.StateQueries;
 
 /**
  * The stop in which a last write lands while a request of a live query is on its way. In a storm,

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.tour.Visit;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.moving.OldJournal;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.moving.OldJournal;
 
 /** The stops of a tour for the rules and options of an import, and for an export. */
 record MoveStops(Visit visit) {

@@ -30,9 +30,9 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
-import org.raftactors.journal.connection.Modes;
-import org.raftactors.journal.lease.LeaseMachine;
-import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.internal.connection.Modes;
+import org.raftactors.journal.internal.lease.LeaseMachine;
+import org.raftactors.journal.internal.machine.JournalMachine;
 
 /** The log archive of a run. It knows the instant of each restore point, and restores points. */
 final class Points implements FaultyStore.Observer {

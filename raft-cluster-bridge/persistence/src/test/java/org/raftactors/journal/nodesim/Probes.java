@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.Slices;
 
 /**
  * Finds out whether a process can use a slice. A probe recovers an entity of that slice, persists

@@ -12,7 +12,7 @@ import org.apache.pekko.persistence.query.Sequence;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
 
 /** The projections of a run. In a storm they begin, pause, and move between processes. */
 final class Projections {

@@ -16,9 +16,9 @@ import org.raftactors.cluster.nodesim.resources.SmallSteps;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.pekko.PluginProtocol;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.pekko.PluginProtocol;
 import org.raftactors.journal.testing.Entity;
 
 /**

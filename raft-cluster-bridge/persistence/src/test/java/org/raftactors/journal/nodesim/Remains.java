@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.raftactors.journal.connection.Bodies;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Stored;
+import org.raftactors.journal.internal.connection.Bodies;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Stored;
 import org.raftactors.journal.nodesim.Subject.Seen;
 
 /**

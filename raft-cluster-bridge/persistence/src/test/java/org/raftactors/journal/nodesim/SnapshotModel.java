@@ -13,11 +13,11 @@ import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.raftactors.cluster.nodesim.tour.Visit;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.pekko.PluginProtocol;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.pekko.PluginProtocol;
 import scala.Option;
 
 /**

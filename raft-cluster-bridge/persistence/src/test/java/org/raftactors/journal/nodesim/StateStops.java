@@ -23,7 +23,7 @@ import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.StaleWriterException;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
 
 /**
  * The stops of a tour for durable state. The store for Java passes most calls on to Scala's.

@@ -9,7 +9,7 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.stream.javadsl.Source;
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
 import org.raftactors.journal.nodesim.Hosts.Reads;
 
 /**

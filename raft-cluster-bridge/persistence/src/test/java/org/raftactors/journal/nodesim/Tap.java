@@ -13,10 +13,10 @@ import org.raftactors.ReadResult;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.journal.JournalException;
-import org.raftactors.journal.connection.JournalCluster;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
+import org.raftactors.journal.internal.connection.JournalCluster;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
 
 /**
  * Stands between the plugins of a process and the cluster. It changes nothing until a stop of the

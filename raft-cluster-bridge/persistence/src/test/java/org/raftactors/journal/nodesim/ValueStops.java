@@ -17,16 +17,16 @@ import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySlice
 import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.tour.Visit;
+import org.raftactors.internal.support.monitoring.JournalSample;
 import org.raftactors.journal.JournalException;
-import org.raftactors.journal.connection.ConnectionParts;
-import org.raftactors.journal.machine.Change;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Slices;
-import org.raftactors.journal.machine.Snapshot;
+import org.raftactors.journal.internal.connection.ConnectionParts;
+import org.raftactors.journal.internal.machine.Change;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.machine.Snapshot;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.TypedEntities;
-import org.raftactors.monitoring.JournalSample;
 
 /** The stops of a tour for event adapters, limits, unusable values, metrics and typed entities. */
 record ValueStops(Visit visit) {

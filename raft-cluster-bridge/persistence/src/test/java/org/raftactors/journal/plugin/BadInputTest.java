@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.journal.JournalException;
+import org.raftactors.journal.internal.writing.Outcomes;
 import org.raftactors.journal.plugin.ScriptedJournal.Broken;
 import org.raftactors.journal.plugin.ScriptedJournal.Unadaptable;
 import org.raftactors.journal.testing.Entity;

@@ -18,13 +18,15 @@ import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Index;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Slices;
-import org.raftactors.journal.machine.Snapshot;
-import org.raftactors.journal.machine.Stored;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Index;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.machine.Snapshot;
+import org.raftactors.journal.internal.machine.Stored;
+import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.SnapshotCalls;
 import org.raftactors.journal.testing.Entity;
 
 /** A deletion of any size takes effect at once, and leaves no rows. */

@@ -18,12 +18,13 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Index;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Slices;
-import org.raftactors.journal.machine.Stored;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Index;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Slices;
+import org.raftactors.journal.internal.machine.Stored;
+import org.raftactors.journal.internal.writing.Deletions;
 import org.raftactors.journal.testing.Entity;
 
 /** An erasure leaves no data of an entity, and no running instance can bring any back. */

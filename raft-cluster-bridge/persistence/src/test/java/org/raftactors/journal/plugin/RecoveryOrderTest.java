@@ -8,8 +8,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.reading.ModelPartitions;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.reading.ModelPartitions;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 

@@ -14,7 +14,7 @@ import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.journal.machine.Command;
+import org.raftactors.journal.internal.machine.Command;
 
 /**
  * A classic actor normally has one batch in flight. After a restart, it takes the answer to the

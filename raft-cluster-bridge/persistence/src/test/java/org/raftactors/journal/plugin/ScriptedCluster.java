@@ -15,11 +15,11 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
-import org.raftactors.journal.connection.JournalCluster;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.reading.ModelPartitions;
+import org.raftactors.journal.internal.connection.JournalCluster;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.reading.ModelPartitions;
 
 /**
  * Two partitions in memory, which answer at once unless a test holds a request back. Reads that are

@@ -17,12 +17,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.journal.WriteEventAdapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.assertj.core.api.AbstractThrowableAssert;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.JournalSettings;
-import org.raftactors.journal.connection.JournalSetup;
+import org.raftactors.internal.support.monitoring.JournalSample;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.connection.JournalSettings;
+import org.raftactors.journal.internal.connection.JournalSetup;
+import org.raftactors.journal.internal.writing.Outcomes;
 import org.raftactors.journal.testing.Entity;
-import org.raftactors.monitoring.JournalSample;
-import org.raftactors.monitoring.Monitor;
 
 /** An actor system with the real plugins and their settings, on a {@link ScriptedCluster}. */
 final class ScriptedJournal implements AutoCloseable {

@@ -14,10 +14,12 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.journal.machine.Answer;
-import org.raftactors.journal.machine.Command;
-import org.raftactors.journal.machine.Query;
-import org.raftactors.journal.machine.Snapshot;
+import org.raftactors.journal.internal.machine.Answer;
+import org.raftactors.journal.internal.machine.Command;
+import org.raftactors.journal.internal.machine.Query;
+import org.raftactors.journal.internal.machine.Snapshot;
+import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.SnapshotCalls;
 import org.raftactors.journal.testing.Entity;
 import scala.Option;
 

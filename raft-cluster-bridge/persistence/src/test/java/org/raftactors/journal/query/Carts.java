@@ -23,7 +23,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
-import org.raftactors.journal.reading.ModelPartitions;
+import org.raftactors.journal.internal.reading.ModelPartitions;
 
 /**
  * Sharded carts that keep adding items, two in each atomic write. Each cart also has a twin, which

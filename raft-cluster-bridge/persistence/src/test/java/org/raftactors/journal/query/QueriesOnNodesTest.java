@@ -20,8 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.journal.internal.reading.ModelPartitions;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
-import org.raftactors.journal.reading.ModelPartitions;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 

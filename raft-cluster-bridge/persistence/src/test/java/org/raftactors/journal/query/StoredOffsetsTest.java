@@ -14,10 +14,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.internal.client.ClientCounters;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.Postgres;
-import org.raftactors.monitoring.ProjectionDelays;
 
 /** What the manual tells operators to do with the offsets of a projection in PostgreSQL. */
 @Tag("release")

@@ -1,6 +1,6 @@
 package org.raftactors.journal.testing;
 
-import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.internal.machine.Slices;
 import org.raftactors.planted.BuggyCode;
 import org.raftactors.planted.Patch;
 import org.raftactors.planted.PlantedBug;

@@ -27,17 +27,17 @@ import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.awaitility.Awaitility;
 import org.raftactors.PartitionId;
+import org.raftactors.Role;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.core.Role;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.FileTrees;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.machine.JournalMachine;
-import org.raftactors.state.store.UnrecordedRows;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.journal.internal.connection.Connection;
+import org.raftactors.journal.internal.machine.JournalMachine;
+import org.raftactors.state.internal.store.UnrecordedRows;
+import org.raftactors.testkit.internal.ports.FreePorts;
 import scala.jdk.javaapi.FutureConverters;
 
 /**

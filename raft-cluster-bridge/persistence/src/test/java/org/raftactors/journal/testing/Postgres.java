@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.raftactors.fixtures.FileTrees;
 import org.raftactors.fixtures.Installed;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A PostgreSQL server from Debian's packages, on the loopback interface in a temporary folder. */
 public final class Postgres implements AutoCloseable {

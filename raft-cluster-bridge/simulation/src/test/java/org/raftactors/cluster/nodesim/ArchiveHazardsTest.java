@@ -25,7 +25,7 @@ import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The log archive together with other features, and with a narrow link. */
 @Tag("long")

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.operations.archive.LogArchive;
 import org.raftactors.cluster.internal.operations.archive.MemoryStore;
@@ -23,8 +22,9 @@ import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** An {@link ApplicationCluster} with a log archive, and the tools that read this archive. */
 final class ArchivedCluster implements AutoCloseable {

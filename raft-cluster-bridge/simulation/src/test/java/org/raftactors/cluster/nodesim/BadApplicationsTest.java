@@ -24,11 +24,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.judges.Applications;
@@ -39,6 +38,7 @@ import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** The application throws, hangs or is changed on one node, and works on all other nodes. */
 class BadApplicationsTest {

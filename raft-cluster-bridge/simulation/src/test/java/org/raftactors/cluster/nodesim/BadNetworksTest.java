@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Bystanders;
@@ -31,9 +32,8 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.Payload;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Some connections are cut or slow, while every partition has a working majority. */
 @Tag("long")

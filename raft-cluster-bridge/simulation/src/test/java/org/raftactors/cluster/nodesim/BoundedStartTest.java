@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.Rejection;
-import org.raftactors.StartProgress;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.store.LastBatch;
+import org.raftactors.internal.actor.machine.StartProgress;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.state.storage.Database;
+import org.raftactors.state.internal.storage.Database;
 
 /** Counts what the start of a recording node reads, with the default intervals. */
 @Tag("long")

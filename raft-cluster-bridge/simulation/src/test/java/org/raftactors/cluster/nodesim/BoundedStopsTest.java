@@ -24,7 +24,7 @@ import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /** No stop waits without a limit for code of the application that ignores its interruption. */
 @Tag("long")

@@ -20,7 +20,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;

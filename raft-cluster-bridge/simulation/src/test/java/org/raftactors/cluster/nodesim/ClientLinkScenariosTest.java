@@ -60,7 +60,7 @@ class ClientLinkScenariosTest {
   }
 
   @Test
-  void link_carriesHostedWritesAndReadsButNoLargeWrite() {
+  void link_carriesExactlyOnceWritesAndReadsButNoLargeWrite() {
     assertCommitted(
         in(
             client,
@@ -71,7 +71,7 @@ class ClientLinkScenariosTest {
     long before = frames("write");
     assertCommitted(write("x".repeat(200_000)));
 
-    assertThat(frames("hosted write")).isPositive();
+    assertThat(frames("exactly-once write")).isPositive();
     assertThat(frames("read")).isPositive();
     assertThat(frames("write")).isEqualTo(before);
   }

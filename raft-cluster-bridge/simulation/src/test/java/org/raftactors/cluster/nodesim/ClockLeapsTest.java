@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The time service sets the clocks of all nodes forward, while a timer waits for half an hour. */
 @Tag("long")

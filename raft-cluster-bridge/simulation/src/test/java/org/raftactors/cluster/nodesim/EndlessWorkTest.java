@@ -11,11 +11,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftLeaders;
 import org.raftactors.cluster.RaftProjection;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.work.KeyGroups;
 import org.raftactors.cluster.work.KeyWorker;
 

@@ -24,6 +24,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.Rejection;
+import org.raftactors.Role;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.internal.runtime.state.Presence.Sign;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -31,8 +32,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.store.LastBatch;
-import org.raftactors.core.Role;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** A node that is known to be gone is replaced at once, and a false alarm replaces nobody. */
 @Tag("long")

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -21,9 +22,8 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.core.Role;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /** No election timeout ends in these tests, so whoever leads has campaigned at once. */
 class FirstLeadersTest {

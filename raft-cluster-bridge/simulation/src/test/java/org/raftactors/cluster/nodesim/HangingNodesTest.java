@@ -23,7 +23,7 @@ import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The disks or state machines of a majority hang for many election timeouts. */
 @Tag("long")

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.LeaderWork;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.internal.operations.archive.MemoryStore;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 

@@ -26,12 +26,12 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.core.hosted.Body;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /** A drop has a step at each key of its pair, and a crash or another call can come between. */
 @Tag("long")

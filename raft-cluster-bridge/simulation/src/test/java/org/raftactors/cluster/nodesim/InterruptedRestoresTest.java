@@ -13,8 +13,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
@@ -29,6 +27,8 @@ import org.raftactors.fixtures.files.KillThenPowerCut;
 import org.raftactors.fixtures.files.KillThenPowerCut.Step;
 import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.fixtures.files.SimulatedDisk.Operation;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** A command that is retried after a kill leaves a result that a power cut cannot undo. */
 @Tag("long")

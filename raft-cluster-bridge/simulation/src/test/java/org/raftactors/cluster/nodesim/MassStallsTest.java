@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
-import org.raftactors.cluster.StalledPairPage;
+import org.raftactors.cluster.internal.runtime.post.StalledPairPage;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 
 /** A scheduled command fails in thousands of keys of a whole node, until its code is fixed. */

@@ -25,9 +25,9 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
-import org.raftactors.codec.SnapshotMessage;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.codec.SnapshotMessage;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /** Snapshots, logs and large entries cross a link of 1 Mbit/s. */
 @Tag("long")

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.store.LastBatch;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** A replica that has never written cannot have lost an entry, whatever its store has lost. */
 @Tag("long")

@@ -62,7 +62,7 @@ class NodeSimulationTest {
     assertThat(run(FIRST_SEED + SCHEDULES, 5, NodeSimulationTest::withDrawnFeatures).keySet())
         .contains(CallHistory.ANSWERED, CallHistory.EXPIRED, Waits.ANSWERED)
         .containsAll(
-            Stream.of("write", "hosted write", "read", "answer", "closed")
+            Stream.of("write", "exactly-once write", "read", "answer", "closed")
                 .map(SimulatedLinks.CLIENT_FRAMES::concat)
                 .toList());
   }

@@ -15,10 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartitions;
-import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -26,6 +25,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** The requests of an operator meet a node whose own map lacks a partition or a level. */
 @Tag("long")

@@ -31,10 +31,10 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.LastBatch;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.planted.Switches;
 
 /**

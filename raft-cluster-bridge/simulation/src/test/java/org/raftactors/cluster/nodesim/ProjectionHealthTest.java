@@ -13,17 +13,17 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.ProjectionGapException;
 import org.raftactors.cluster.RaftProjection;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 
 /** A projection that is stuck, dead or in the wrong cluster says so. */
 @Tag("long")

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeHosted;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.internal.support.codec.MessagePart;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /** Remoting keeps its queue during a cut, and that cut may outlast the request ids. */
 @Tag("long")
@@ -74,7 +74,7 @@ class QueuedWritesTest {
     Runnable endOfTheCut = queueAtTheRelays();
     var write = caller.call(it -> it.proposeOnce("a", "a set old", ID, Duration.ofMinutes(2)));
     cluster.nodes.pass(1);
-    Runnable laterCopies = queue(CLIENT::equals, ProposeHosted.class::isInstance);
+    Runnable laterCopies = queue(CLIENT::equals, ProposeExactlyOnce.class::isInstance);
     cluster.nodes.pass(25);
 
     endOfTheCut.run();
@@ -92,7 +92,7 @@ class QueuedWritesTest {
     cluster.nodes.pass(585); // The client asks for ids that last for 600 s.
     cluster.nodes.answer(caller.call(it -> it.propose("a", "a set new"))).resultOrThrow();
     cluster.propose(caller, "a set new"); // A client sends batches only to a known leader.
-    Runnable endOfTheCut = queue(CLIENT::equals, ProposeHosted.class::isInstance);
+    Runnable endOfTheCut = queue(CLIENT::equals, ProposeExactlyOnce.class::isInstance);
     var retry =
         caller.call(
             it -> {
@@ -117,7 +117,7 @@ class QueuedWritesTest {
     Caller paused = cluster.on(cluster.leaderOf("a") % 3 + 1);
     String command = "a set old " + "x".repeat(200_000); // too large for a client link
     cluster.propose(paused, "a set none");
-    Runnable endOfTheCut = queue(machine.name()::equals, ProposeHosted.class::isInstance);
+    Runnable endOfTheCut = queue(machine.name()::equals, ProposeExactlyOnce.class::isInstance);
     var write = paused.call(it -> it.proposeOnce(command, ID));
     cluster.nodes.site.world().runFor(Duration.ofMillis(10));
     paused.process().pause();
@@ -162,7 +162,7 @@ class QueuedWritesTest {
     cutFromTheLeader();
     return queue(
         machine -> !machine.equals(CLIENT) && !machine.equals(leader),
-        message -> message instanceof ProposeHosted || message instanceof MessagePart);
+        message -> message instanceof ProposeExactlyOnce || message instanceof MessagePart);
   }
 
   private Runnable queue(Predicate<String> machines, Predicate<Object> messages) {

@@ -18,11 +18,11 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.Ticket;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /** Commands that fail, are slow or run away at a recording leader. */
 class RecordedCommandsTest {

@@ -36,7 +36,7 @@ import org.raftactors.cluster.nodesim.state.Packets;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Switch;
 import org.raftactors.cluster.nodesim.state.Upgrade;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /** Shows that the runs that record reach the situations that are judged. */
 @Tag("long")

@@ -22,8 +22,8 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /**
  * Replacements for which no other node is free. A failed replica is then replaced on its own node,

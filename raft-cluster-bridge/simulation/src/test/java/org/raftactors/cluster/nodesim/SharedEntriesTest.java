@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
 import org.raftactors.Committed;
-import org.raftactors.KeySpace;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftProjection;
-import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The messages to seven keys arrive in one entry, and projections must tell them apart. */
 @Tag("long")

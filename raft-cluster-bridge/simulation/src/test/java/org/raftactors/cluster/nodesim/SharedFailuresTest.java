@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.operations.backup.NodeBackup;
 import org.raftactors.cluster.nodesim.clients.Clients;
@@ -33,6 +32,7 @@ import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.Advice;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** The state machines of one partition break on most nodes, and an operator deploys the fix. */
 class SharedFailuresTest {

@@ -17,7 +17,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /** An actor system waits for a state machine that closes slowly, but not without a limit. */
 @Tag("long")

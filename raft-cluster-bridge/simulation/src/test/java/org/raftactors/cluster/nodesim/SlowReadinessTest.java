@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 
 /** A node lags, and takes almost as long for each answer as the asking node waits for it. */

@@ -12,7 +12,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** A node takes its periodic snapshots, although no process of it lives for a whole period. */
 class SnapshotTimeTest {

@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Rejection;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.rows.SlowReads;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.state.internal.rows.SlowReads;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /** The commands "add" of the key "shop" are slow or hang, in virtual time. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.

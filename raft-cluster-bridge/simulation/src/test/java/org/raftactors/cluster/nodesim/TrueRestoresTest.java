@@ -28,7 +28,7 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /** A restore gives what was asked for, or says what it lacks. */
 @Tag("long")

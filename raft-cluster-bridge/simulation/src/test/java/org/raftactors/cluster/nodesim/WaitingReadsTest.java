@@ -38,10 +38,10 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /** Reads that wait for a state, on simulated nodes. The tests count the reads that they cause. */
 @Tag("long")

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReplicaContext;
@@ -30,9 +29,10 @@ import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /**
  * Calls the adapter of a {@code DiskMachine} as a replica does. It draws whether the changes of a

@@ -19,12 +19,12 @@ import org.raftactors.KeyRange;
 import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.rows.DrivenReplica.Request;
-import org.raftactors.core.post.Letter;
 import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.core.post.Letter;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.testkit.Operation;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Drives one replica through what the actors' simulator lacks, and compares each answer with {@link

@@ -2,7 +2,7 @@ package org.raftactors.cluster.rows;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 
 /** What has really happened between two keys, whatever they remember. Letters count by hash. */
 final class PairHistory {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
-import org.raftactors.KeySpace;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;

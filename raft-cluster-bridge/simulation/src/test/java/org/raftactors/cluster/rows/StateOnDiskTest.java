@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.nodesim.resources.SmallSteps;
-import org.raftactors.core.step.StepBound;
-import org.raftactors.state.simulation.Inspected;
-import org.raftactors.state.simulation.SimulatedStore;
-import org.raftactors.state.storage.Fault;
-import org.raftactors.state.storage.MemoryDisk;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.state.internal.simulation.Inspected;
+import org.raftactors.state.internal.simulation.SimulatedStore;
+import org.raftactors.state.internal.storage.Fault;
+import org.raftactors.state.internal.storage.MemoryDisk;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Runs real replicas with the adapter of a {@code DiskMachine}, and compares them with a model.

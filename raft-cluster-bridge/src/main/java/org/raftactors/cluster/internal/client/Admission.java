@@ -12,7 +12,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.core.DrainRate;
+import org.raftactors.internal.core.DrainRate;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /**

@@ -6,12 +6,11 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.RejectCause;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedApplication;
@@ -19,6 +18,7 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * A process as the clients and streams of a named application see it. The process need not run the
@@ -234,7 +234,7 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   /** Holds requests back until the application exists, since its key space is unknown till then. */
-  private record Gate(ApplicationRoutes routes, HostedGate level) implements HostedGate {
+  private record Gate(ApplicationRoutes routes, ExactlyOnceGate level) implements ExactlyOnceGate {
 
     @Override
     public boolean isOpen() {

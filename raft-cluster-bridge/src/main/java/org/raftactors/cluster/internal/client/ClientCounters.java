@@ -19,12 +19,12 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.internal.client.once.HostedEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
 import org.raftactors.cluster.internal.client.routing.Rejections;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Histogram.Bucket;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Histogram.Bucket;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Outcomes that the clients of a node have given to the application, after all retries. The
@@ -77,9 +77,9 @@ public final class ClientCounters implements Extension {
     underWay.add(requests);
   }
 
-  /** Counts a {@link ProposalResult}, a {@link ReadResult} or a {@link HostedEnd}. */
+  /** Counts a {@link ProposalResult}, a {@link ReadResult} or an {@link ExactlyOnceEnd}. */
   void count(Object outcome, long nanos, boolean isInternal) {
-    Object result = outcome instanceof HostedEnd end ? resultOf(end) : outcome;
+    Object result = outcome instanceof ExactlyOnceEnd end ? resultOf(end) : outcome;
     if (isInternal) {
       boolean hasFailed = result instanceof Rejection || result instanceof ProposalResult.Unknown;
       (hasFailed ? internalFailures : internalSuccesses).increment();
@@ -106,7 +106,7 @@ public final class ClientCounters implements Extension {
 
   /** Returns what an outcome counts as if decoding it throws. A {@code tell} answers the same. */
   static Object unreadable(Object outcome) {
-    Object result = outcome instanceof HostedEnd end ? resultOf(end) : outcome;
+    Object result = outcome instanceof ExactlyOnceEnd end ? resultOf(end) : outcome;
     if (result instanceof ReadResult.Answered) {
       return Rejections.of(RejectCause.ANSWER_UNREADABLE).asReadResult();
     }
@@ -116,16 +116,16 @@ public final class ClientCounters implements Extension {
   }
 
   /** A stage that fails counts as a rejection, because its request was not applied. */
-  private static Object resultOf(HostedEnd end) {
-    if (end instanceof HostedEnd.Answered answer) {
+  private static Object resultOf(ExactlyOnceEnd end) {
+    if (end instanceof ExactlyOnceEnd.Answered answer) {
       return switch (answer.outcome().kind()) {
         case LOST -> new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
         case MISMATCH -> Rejections.of(RejectCause.REQUEST_ID_REUSED);
         default -> answer;
       };
-    } else if (end instanceof HostedEnd.Unanswered none) {
+    } else if (end instanceof ExactlyOnceEnd.Unanswered none) {
       return none.result();
-    } else if (end instanceof HostedEnd.Apart) {
+    } else if (end instanceof ExactlyOnceEnd.Apart) {
       return Rejections.of(RejectCause.KEY_NOT_OWNED);
     }
     return Rejections.of(RejectCause.LEVEL_NOT_RAISED);

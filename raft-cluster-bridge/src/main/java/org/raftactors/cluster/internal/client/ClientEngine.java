@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -25,11 +24,11 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
-import org.raftactors.cluster.internal.client.once.HostedCall;
-import org.raftactors.cluster.internal.client.once.HostedEnd;
-import org.raftactors.cluster.internal.client.once.HostedGate;
-import org.raftactors.cluster.internal.client.once.HostedScope;
-import org.raftactors.cluster.internal.client.once.HostedSender;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceCall;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.cluster.internal.client.plain.PendingProposal;
 import org.raftactors.cluster.internal.client.plain.RoundSender;
 import org.raftactors.cluster.internal.client.plain.Routing;
@@ -51,20 +50,21 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.cluster.internal.support.settings.ExactlyOnceSettings;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {
@@ -88,7 +88,7 @@ public final class ClientEngine {
   private final ExactlyOnceSettings exactlyOnce;
 
   /** Held weakly, since sessions are dropped without a word. The timer of an open call holds it. */
-  private final Set<HostedSender> senders;
+  private final Set<ExactlyOnceSender> senders;
 
   /** This engine, or the engine whose {@link #internal} view it is. They are closed together. */
   private final ClientEngine origin;
@@ -376,52 +376,52 @@ public final class ClientEngine {
     return environment.process();
   }
 
-  /** Settings of hosted requests. */
+  /** Settings of exactly-once requests. */
   public ExactlyOnceSettings exactlyOnce() {
     return exactlyOnce;
   }
 
   /** Makes the sender of a session, or one for requests that carry their own ids. */
-  public HostedSender sender(HostedGate gate, boolean session) {
+  public ExactlyOnceSender sender(ExactlyOnceGate gate, boolean session) {
     Duration life = exactlyOnce.sessionTimeToLive();
-    HostedSender sender = new HostedSender(environment, traffic, gate, session, life);
+    ExactlyOnceSender sender = new ExactlyOnceSender(environment, traffic, gate, session, life);
     senders.add(sender); // if a close has missed it, nothing is admitted any more
     return sender;
   }
 
   /**
-   * Sends a hosted request until it is answered. The stage fails only if the decoder throws.
+   * Sends an exactly-once request until it is answered. The stage fails only if the decoder throws.
    *
    * @param entry makes the entry, and does not throw
    * @param bytes size of its commands
    */
   public <T> CompletionStage<T> submit(
-      HostedSender sender,
-      HostedScope scope,
-      Function<KeySpace, HostedEntry> entry,
+      ExactlyOnceSender sender,
+      ExactlyOnceScope scope,
+      Function<KeySpace, ExactlyOnceEntry> entry,
       int bytes,
       Duration deadline,
-      Function<HostedEnd, T> decoder) {
+      Function<ExactlyOnceEnd, T> decoder) {
     KeySpace present = new KeySpace(environment.routes().map().initialPartitions());
-    HostedEntry made = entry.apply(present);
+    ExactlyOnceEntry made = entry.apply(present);
     PartitionId owner = scope.partition() != null ? scope.partition() : ownerOf(made.position());
     Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
-              new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult(), AT_ONCE)))
+              new ExactlyOnceEnd.Unanswered(counted(owner, refusal.asProposalResult(), AT_ONCE)))
           .thenApply(decoder);
     }
     long began = environment.now();
     ThreadContext context = ofAnswer();
-    CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
+    CompletableFuture<ExactlyOnceEnd> answer = new CompletableFuture<>();
     CompletionStage<T> stage =
         answer.thenApply(
             end -> {
-              Object outcome = end instanceof HostedEnd.Unanswered no ? no.result() : end;
+              Object outcome = end instanceof ExactlyOnceEnd.Unanswered no ? no.result() : end;
               return decoded(owner, end, release(owner, bytes, outcome) - began, decoder);
             });
     sender.submit(
-        new HostedCall(
+        new ExactlyOnceCall(
             scope,
             keys -> keys.equals(present) ? made : entry.apply(keys),
             began + deadline.toNanos(),
@@ -597,7 +597,7 @@ public final class ClientEngine {
     origin.closed = true;
     routing.close();
     waits.close(origin.closedFor);
-    List.copyOf(senders).forEach(HostedSender::stop);
+    List.copyOf(senders).forEach(ExactlyOnceSender::stop);
     if (rounds != null) {
       rounds.close();
     }

@@ -1,7 +1,7 @@
 package org.raftactors.cluster.internal.client;
 
 import java.util.function.IntPredicate;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 
 /**
  * Tells a client which requests the cluster's format level allows.
@@ -10,7 +10,7 @@ import org.raftactors.cluster.internal.client.once.HostedGate;
  * @param forOwners the gate for request ids and timers
  * @param levels answers {@link #askForLevel}
  */
-public record Gates(HostedGate forSessions, HostedGate forOwners, IntPredicate levels) {
+public record Gates(ExactlyOnceGate forSessions, ExactlyOnceGate forOwners, IntPredicate levels) {
 
   /** Takes a step towards a format level, and returns false if waiting for it is of no use. */
   public boolean askForLevel(int level) {

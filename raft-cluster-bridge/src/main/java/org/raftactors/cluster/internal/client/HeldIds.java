@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.Done;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftFlow;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

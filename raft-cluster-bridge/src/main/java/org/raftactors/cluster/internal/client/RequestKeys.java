@@ -3,7 +3,7 @@ package org.raftactors.cluster.internal.client;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codecs;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /** Finds the keys of requests by {@link Codecs#withKeys}, and checks the keys that callers give. */
 public final class RequestKeys<C, Q> {

@@ -6,8 +6,8 @@ import org.raftactors.Codec;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.internal.client.routing.Rejections;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.ValueTooLargeException;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 
 /** Rejects a request for its key or its size before the whole request is encoded. */
 public final class RequestLimits {

@@ -3,7 +3,7 @@ package org.raftactors.cluster.internal.client;
 import org.raftactors.Codec;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
-import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 
 /** Decodes the results within outcomes. */
 public final class ResultDecoding<R> {

@@ -31,11 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.BatchResults;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -58,6 +55,9 @@ import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The client against replicas that do what the test wants. */
 @ParameterizedClass(name = "linger of {0} ms")

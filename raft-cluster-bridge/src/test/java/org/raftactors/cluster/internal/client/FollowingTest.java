@@ -19,13 +19,8 @@ import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.BatchResults;
-import org.raftactors.HostedResult;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -36,10 +31,10 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.internal.client.once.HostedEnd;
-import org.raftactors.cluster.internal.client.once.HostedGate;
-import org.raftactors.cluster.internal.client.once.HostedScope;
-import org.raftactors.cluster.internal.client.once.HostedSender;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.cluster.internal.client.routing.Rejections;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -51,17 +46,22 @@ import org.raftactors.cluster.internal.map.system.PlainMaps;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.LaneId;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A client whose map changes, against scripted replicas. No pause of it ends by itself. */
-class FollowingTest implements Routes, HostedGate {
+class FollowingTest implements Routes, ExactlyOnceGate {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final KeySpace KEYS = new KeySpace(1);
   private static final ReplicaId ONE = new ReplicaId(1);
@@ -176,7 +176,7 @@ class FollowingTest implements Routes, HostedGate {
   @Test
   void requestsForARemovedPartition_reachNoOther() {
     MappedPartition named = partition(2, 1, Optional.empty(), Optional.of("jobs"));
-    HostedScope scope = new HostedScope(named.id(), List.of());
+    ExactlyOnceScope scope = new ExactlyOnceScope(named.id(), List.of());
     publish(WHOLE, named);
     var proposal = client.propose(named.id(), new byte[1], EVER);
     ProposeBatch sent = next(second, ProposeBatch.class);
@@ -190,7 +190,8 @@ class FollowingTest implements Routes, HostedGate {
     assertThat(causeOf(read)).isEqualTo(RejectCause.PARTITION_REMOVED);
     assertThat(inDoubt)
         .succeedsWithin(LONG)
-        .isEqualTo(new HostedEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.STOPPED)));
+        .isEqualTo(
+            new ExactlyOnceEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.STOPPED)));
     assertThat(causeOf(client.propose(named.id(), new byte[1], EVER)))
         .isEqualTo(RejectCause.PARTITION_REMOVED);
   }
@@ -230,46 +231,53 @@ class FollowingTest implements Routes, HostedGate {
   @Test
   void partedBatchWithAnId_isDeniedOnlyByTheTable() {
     publish(PARENT, CHILD);
-    HostedSender sender = client.sender(this, false);
+    ExactlyOnceSender sender = client.sender(this, false);
 
     var unknownToTheTable = partedBatch(sender);
-    answer(next(second, ProposeHosted.class), Outcome.of(Outcome.Kind.ABSENT));
+    answer(next(second, ProposeExactlyOnce.class), Outcome.of(Outcome.Kind.ABSENT));
     assertThat(unknownToTheTable)
         .succeedsWithin(LONG)
-        .isEqualTo(new HostedEnd.Apart(CHILD.id(), PARENT.id()));
+        .isEqualTo(new ExactlyOnceEnd.Apart(CHILD.id(), PARENT.id()));
 
     var notLookedUp = partedBatch(sender);
     ProposalResult<byte[]> noSpace = Rejections.of(RejectCause.NO_SPACE);
-    ProposeHosted question = next(second, ProposeHosted.class);
-    question.replyTo().tell(new HostedResult(question.id(), 0, List.of(noSpace)));
-    assertThat(notLookedUp).succeedsWithin(LONG).isEqualTo(new HostedEnd.Unanswered(noSpace));
+    ProposeExactlyOnce question = next(second, ProposeExactlyOnce.class);
+    question.replyTo().tell(new ExactlyOnceResult(question.id(), 0, List.of(noSpace)));
+    assertThat(notLookedUp).succeedsWithin(LONG).isEqualTo(new ExactlyOnceEnd.Unanswered(noSpace));
   }
 
   @Test
   void partedBatchWithAnId_isNotDenied_atItsDeadlineOrAStop() {
     publish(PARENT, CHILD);
-    HostedSender sender = client.sender(this, false);
+    ExactlyOnceSender sender = client.sender(this, false);
     var unused = partedBatch(sender);
-    next(second, ProposeHosted.class); // never answered, so the next ones are never sent
+    next(second, ProposeExactlyOnce.class); // never answered, so the next ones are never sent
 
     var late = partedBatch(sender, Duration.ofMillis(1));
-    assertThat(late).succeedsWithin(LONG).isEqualTo(new HostedEnd.Unanswered(Rejections.NO_ANSWER));
+    assertThat(late)
+        .succeedsWithin(LONG)
+        .isEqualTo(new ExactlyOnceEnd.Unanswered(Rejections.NO_ANSWER));
     var stopped = partedBatch(sender);
     client.close();
     assertThat(stopped)
         .succeedsWithin(LONG)
-        .isEqualTo(new HostedEnd.Unanswered(Rejections.NODE_STOPPED));
+        .isEqualTo(new ExactlyOnceEnd.Unanswered(Rejections.NODE_STOPPED));
   }
 
-  private CompletionStage<HostedEnd> partedBatch(HostedSender sender) {
+  private CompletionStage<ExactlyOnceEnd> partedBatch(ExactlyOnceSender sender) {
     return partedBatch(sender, EVER);
   }
 
-  private CompletionStage<HostedEnd> partedBatch(HostedSender sender, Duration within) {
-    HostedEntry entry =
-        new HostedEntry.Once(UPPER, new Id(1, 1), 0, 1000, Body.of(Command.of(new byte[1])));
+  private CompletionStage<ExactlyOnceEnd> partedBatch(ExactlyOnceSender sender, Duration within) {
+    ExactlyOnceEntry entry =
+        new ExactlyOnceEntry.Once(UPPER, new Id(1, 1), 0, 1000, Body.of(Command.of(new byte[1])));
     return client.submit(
-        sender, new HostedScope(null, List.of(lowerKey())), keys -> entry, 1, within, end -> end);
+        sender,
+        new ExactlyOnceScope(null, List.of(lowerKey())),
+        keys -> entry,
+        1,
+        within,
+        end -> end);
   }
 
   private static String lowerKey() {
@@ -282,29 +290,33 @@ class FollowingTest implements Routes, HostedGate {
 
   @Test
   void partedBatch_failsOnlyIfItHasNoRecord() {
-    var batch = sentInASession(new HostedScope(null, List.of(lowerKey())), first);
+    var batch = sentInASession(new ExactlyOnceScope(null, List.of(lowerKey())), first);
     publish(PARENT, CHILD);
 
-    ProposeHosted question = next(second, ProposeHosted.class);
-    assertThat(HostedEntry.decode(question.requests().get(0)))
-        .isEqualTo(new HostedEntry.Numbered(UPPER, new LaneId(1, 0), 1, 0, 0, Body.NONE));
+    ProposeExactlyOnce question = next(second, ProposeExactlyOnce.class);
+    assertThat(ExactlyOnceEntry.decode(question.requests().get(0)))
+        .isEqualTo(new ExactlyOnceEntry.Numbered(UPPER, new LaneId(1, 0), 1, 0, 0, Body.NONE));
     assertThat(question.generation()).isEqualTo(2);
     assertThat(batch).isNotDone();
     answer(question, Outcome.of(Outcome.Kind.NEVER));
-    assertThat(batch).succeedsWithin(LONG).isEqualTo(new HostedEnd.Apart(CHILD.id(), PARENT.id()));
+    assertThat(batch)
+        .succeedsWithin(LONG)
+        .isEqualTo(new ExactlyOnceEnd.Apart(CHILD.id(), PARENT.id()));
   }
 
-  private CompletionStage<HostedEnd> sentInASession(
-      HostedScope scope, TestProbe<RaftPartition.Command> replica) {
-    HostedEntry entry = new HostedEntry.Plain(UPPER, Body.of(Command.of(new byte[1])));
+  private CompletionStage<ExactlyOnceEnd> sentInASession(
+      ExactlyOnceScope scope, TestProbe<RaftPartition.Command> replica) {
+    ExactlyOnceEntry entry = new ExactlyOnceEntry.Plain(UPPER, Body.of(Command.of(new byte[1])));
     var end = client.submit(client.sender(this, true), scope, keys -> entry, 1, EVER, it -> it);
-    answer(next(replica, ProposeHosted.class), Outcome.of(Outcome.Kind.OPENED));
-    next(replica, ProposeHosted.class);
+    answer(next(replica, ProposeExactlyOnce.class), Outcome.of(Outcome.Kind.OPENED));
+    next(replica, ProposeExactlyOnce.class);
     return end;
   }
 
-  private static void answer(ProposeHosted request, Outcome outcome) {
-    request.replyTo().tell(new HostedResult(request.id(), 0, List.of(committed(outcome.encode()))));
+  private static void answer(ProposeExactlyOnce request, Outcome outcome) {
+    request
+        .replyTo()
+        .tell(new ExactlyOnceResult(request.id(), 0, List.of(committed(outcome.encode()))));
   }
 
   private static void answer(ProposeBatch request, ProposalResult<byte[]> result) {

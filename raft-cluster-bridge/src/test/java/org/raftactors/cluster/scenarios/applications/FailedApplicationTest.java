@@ -17,11 +17,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /** Mistakes of an application that stop a replica, and what {@code explain} says about each. */
 @Tag("release")

@@ -27,7 +27,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.fixtures.Await;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** What stopped groups and nodes leave in an actor system that goes on. */
 @Tag("long")

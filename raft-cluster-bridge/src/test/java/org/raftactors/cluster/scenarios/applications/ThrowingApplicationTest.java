@@ -38,13 +38,13 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftLeaders;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /** A call into the application that changes no state harms only itself, whatever it throws. */
 @Tag("release")

@@ -25,13 +25,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupLabel;
-import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.Restore;
-import org.raftactors.cluster.RestoreRefusedException;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.cluster.internal.operations.backup.RestoreRefusedException;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupLabel;
+import org.raftactors.internal.commands.backup.UnusableBackupException;
 
 /** Whole nodes: a backup of one cluster, and what another one makes of it. */
 @Tag("release")

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** Release 0.3.0 refuses a backup whose header has a version above 3. */
 @Tag("release")

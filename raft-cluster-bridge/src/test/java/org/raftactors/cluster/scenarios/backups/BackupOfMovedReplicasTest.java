@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.fixtures.Await;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** More nodes than replicas: no node holds all partitions, and each can make a backup. */
 @Tag("release")

@@ -24,8 +24,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
@@ -37,12 +35,14 @@ import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.StoppedNodes;
-import org.raftactors.cluster.recovery.SurvivorReport;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.StoppedNodes;
+import org.raftactors.cluster.internal.operations.recovery.SurvivorReport;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
 
 /**
  * Backup, restore, inspection and recovery of partitions that were split, merged, named and moved.

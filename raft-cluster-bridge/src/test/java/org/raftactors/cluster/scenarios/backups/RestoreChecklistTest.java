@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** Follows "After a restore" of the manual, and changes only the settings that it names. */
 class RestoreChecklistTest {

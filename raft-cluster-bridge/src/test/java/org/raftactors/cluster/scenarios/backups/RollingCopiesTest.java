@@ -20,9 +20,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.cluster.recovery.SurvivorReport;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.SurvivorReport;
 
 /** Each node is stopped, copied and started, one after the other. Then all disks are lost. */
 @Tag("release")

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupArchive;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.NodeData;
-import org.raftactors.cluster.RestoreRefusedException;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.StandbyStatus;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.cluster.internal.operations.backup.RestoreRefusedException;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupLabel;
 
 /** A standby follows the backups of a real cluster, which is lost. */
 @Tag("release")

@@ -27,13 +27,13 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.Role;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.fixtures.ChildProcess;
 import org.raftactors.cluster.fixtures.Chronicle;
 import org.raftactors.cluster.fixtures.KillPoint;
 import org.raftactors.cluster.fixtures.KilledNode;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.core.Role;
 
 /**
  * A node whose process is killed at each step of taking and of installing a snapshot. It starts

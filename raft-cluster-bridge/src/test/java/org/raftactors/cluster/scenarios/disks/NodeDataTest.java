@@ -38,9 +38,9 @@ import org.raftactors.cluster.fixtures.Chronicle;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.fixtures.StoppedStore;
-import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.offline.inspect.Finding;
 
 /** The directory that a real node has left, whole and damaged. */
 @Tag("release")

@@ -24,11 +24,11 @@ import org.raftactors.PartitionStatus.State;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.StorageStatus;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.StoppedStore;
-import org.raftactors.persistence.rocksdb.JournalDamage;
+import org.raftactors.cluster.internal.operations.status.StorageStatus;
 import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /** Damage that no recovery meets: a scrub finds it, and the replica that it concerns stops. */
 @Tag("release")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Readiness and explanations name a disk that is unusable, even if no request has met it yet. */
 @Tag("release")

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** A restored replica that has not been started has a snapshot, and no journal. */
 @Tag("release")

@@ -28,7 +28,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.Propose;
 import org.raftactors.ReadLevel;
@@ -42,15 +41,16 @@ import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.fixtures.StoppedStore;
 import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition.Loss;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryRefusedException;
+import org.raftactors.cluster.internal.operations.recovery.StoppedNodes;
+import org.raftactors.cluster.internal.operations.recovery.SurvivorReport;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.PlannedPartition;
-import org.raftactors.cluster.recovery.PlannedPartition.Loss;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.cluster.recovery.RecoveryRefusedException;
-import org.raftactors.cluster.recovery.StoppedNodes;
-import org.raftactors.cluster.recovery.SurvivorReport;
-import org.raftactors.inspect.Finding;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Recoveries of real stores, and the nodes that return afterwards. */
 @Tag("release")

@@ -26,12 +26,12 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.ManualControl;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.system.PlanStep;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.StoppedNodes;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.cluster.recovery.StoppedNodes;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
 
 /** Recovery of a node that has copied the sources of merges, whose only replicas are lost. */
 @Tag("release")

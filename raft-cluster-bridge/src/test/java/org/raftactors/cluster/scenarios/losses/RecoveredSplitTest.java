@@ -22,10 +22,10 @@ import org.raftactors.cluster.fixtures.ManualControl;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.map.system.PlanStep;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.PlannedPartition;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.cluster.recovery.SurvivorReport;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.SurvivorReport;
 
 /**
  * Recovery from a node that has the parent's whole log, and was still writing the child's seed. The

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.cluster.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
 
 /** An operator recovers as root, and the node then starts as the user of its service. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root")

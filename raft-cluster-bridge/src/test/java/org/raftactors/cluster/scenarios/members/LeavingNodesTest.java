@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
+import org.raftactors.Role;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.core.Role;
 
 /** Nodes that operators let go, or spare. */
 @Tag("release")

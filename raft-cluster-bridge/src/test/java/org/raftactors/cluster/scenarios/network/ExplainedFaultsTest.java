@@ -40,7 +40,6 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftCluster;
@@ -49,7 +48,8 @@ import org.raftactors.cluster.fixtures.InboundFirewall;
 import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.internal.StuckDisk;
 import org.slf4j.event.Level;
 

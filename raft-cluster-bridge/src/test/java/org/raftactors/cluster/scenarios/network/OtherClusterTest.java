@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /** Another cluster, or another node, runs at the address of a dead node. */
 @Tag("release")

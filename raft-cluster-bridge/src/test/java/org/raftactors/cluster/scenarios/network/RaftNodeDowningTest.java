@@ -35,7 +35,7 @@ import org.raftactors.cluster.fixtures.Cut;
 import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.runtime.state.Presence;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * Nodes that are cut off for longer than a split brain resolver waits: without one, as {@code

@@ -50,7 +50,7 @@ import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.support.pekko.ArterySockets;
 import org.raftactors.internal.support.process.RemotingSockets.Socket;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.testkit.internal.ports.FreePorts;
 import scala.Option;
 
 /** Real remoting behind firewalls that forget their connections, and never close them. */
@@ -249,7 +249,7 @@ class SilentConnectionsTest {
     String tls =
         """
         pekko.remote.artery.transport = tls-tcp
-        pekko.remote.artery.ssl.ssl-engine-provider = "org.raftactors.cluster.node.RemotingTls"
+        pekko.remote.artery.ssl.ssl-engine-provider = "org.raftactors.cluster.internal.node.RemotingTls"
         """;
     ActorTestKit node =
         behindFirewall(

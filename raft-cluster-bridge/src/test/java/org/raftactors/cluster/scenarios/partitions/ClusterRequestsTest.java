@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.NodeProgress;
-import org.raftactors.cluster.NodeProgress.Stage;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.fixtures.Cut;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
+import org.raftactors.cluster.internal.map.system.JoinRefusal;
+import org.raftactors.cluster.internal.operations.status.NodeProgress;
+import org.raftactors.cluster.internal.operations.status.NodeProgress.Stage;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
 

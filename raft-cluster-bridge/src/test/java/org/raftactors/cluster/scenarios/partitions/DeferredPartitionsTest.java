@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.RealCluster;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 
 /** Clusters whose replicas start when they are needed. */
 @Tag("release")

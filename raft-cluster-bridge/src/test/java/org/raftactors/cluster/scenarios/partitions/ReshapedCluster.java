@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.raftactors.Codec;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
@@ -46,8 +45,9 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.snapshot.ReadOnlySnapshots;
-import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Four nodes, of which n4 begins without replicas, and the keys that were written to them. Replicas

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Plan;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /** Nodes that spread replicas over zones, and split and merge by load, without an operator. */
 @Tag("release")

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ReadLevel;
+import org.raftactors.Role;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.core.Role;
 import org.raftactors.fixtures.Retry;
 
 /** Nothing here sends a request while it waits: a look at the status wakes nobody. */

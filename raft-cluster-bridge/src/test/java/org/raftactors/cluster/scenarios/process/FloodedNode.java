@@ -39,7 +39,7 @@ import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** The program of {@link FullHeapTest}. Each line on stdin names a load, and gets one answer. */
 final class FloodedNode implements DiskMachine<String, String, byte[]> {

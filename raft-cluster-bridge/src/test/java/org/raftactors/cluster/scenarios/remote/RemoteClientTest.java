@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -46,7 +45,8 @@ import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.cluster.fixtures.Via;
-import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A client without a replica on three real nodes, of which its settings name only the first. */
 @Tag("release")

@@ -38,7 +38,7 @@ import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.cluster.fixtures.Via;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 import org.slf4j.LoggerFactory;
 
 /** What a process without replicas is told when it cannot use its cluster. */

@@ -23,6 +23,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.Role;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.RaftClient;
@@ -32,7 +33,6 @@ import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
-import org.raftactors.core.Role;
 import org.raftactors.internal.support.format.Feature;
 
 /** Sessions, ids, tickets and timers while leaders die, nodes restart and one is replaced. */

@@ -22,7 +22,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.fixtures.Retry;
-import org.raftactors.monitoring.TableBudget;
+import org.raftactors.internal.support.memory.TableBudget;
 
 /** A node that only follows has too little memory for the request ids of its partitions. */
 @Tag("release")

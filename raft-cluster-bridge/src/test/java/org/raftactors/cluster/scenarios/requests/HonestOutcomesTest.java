@@ -24,6 +24,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.Role;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
@@ -31,7 +32,6 @@ import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.core.Role;
 import org.raftactors.fixtures.Await;
 
 /** Answers to a client where trying again would not help, on one node as on many. */

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.KeySpace;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
@@ -19,7 +18,8 @@ import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
-import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Ids and timers belong to their key, also if another key has the same position. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -66,7 +66,7 @@ class KeysOfOnePositionTest {
 
   @Test
   void largestCommandOfRelease020_isStillAccepted() {
-    String command = "x".repeat(ENTRY_BYTES - HostedEntry.MAX_HEADER_BYTES);
+    String command = "x".repeat(ENTRY_BYTES - ExactlyOnceEntry.MAX_HEADER_BYTES);
     committed(client.setTimer(ONE, "large", Instant.now().plus(Duration.ofHours(1)), command));
     assertThat(committed(client.cancelTimer(ONE, "large"))).isTrue();
   }

@@ -18,8 +18,8 @@ import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.cluster.fixtures.Cut;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Leases and tokens on three nodes, before and after the leader is cut off. */
 @Tag("release")

@@ -74,9 +74,9 @@ import org.slf4j.LoggerFactory;
  *       {@code UNAVAILABLE} for which asking another replica is useless.
  *   <li>Answer with the cause. {@code RunningReplica.rejectsWrite} rejects and counts writes of
  *       every kind. A check of single requests belongs in both {@code ProposalIntake} and {@code
- *       HostedIntake}, or in {@code ReadIntake}. There, answer through {@code CoreAnswers}, and
- *       call {@code monitor.rejected}, or the metrics miss the rejection. The client itself uses
- *       {@code Rejections.of}.
+ *       ExactlyOnceIntake}, or in {@code ReadIntake}. There, answer through {@code CoreAnswers},
+ *       and call {@code monitor.rejected}, or the metrics miss the rejection. The client itself
+ *       uses {@code Rejections.of}.
  *   <li>Add a row to {@code src-docs/causes.md}, which is not generated, and a case to this test.
  *       It also compares the page with the constants.
  * </ol>

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RaftRequest;
@@ -32,6 +31,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.fixtures.Certificates;
 import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.fixtures.Tally;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.fixtures.Await;
 
 /** An application whose members include {@code raft-guest-tls.conf}, with real remoting. */

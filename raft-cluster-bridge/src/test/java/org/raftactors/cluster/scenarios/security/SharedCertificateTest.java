@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.fixtures.RealCluster;
-import org.raftactors.security.NodeSecurity;
-import org.raftactors.security.SecurityStatus;
-import org.raftactors.security.TestCa;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.SecurityStatus;
+import org.raftactors.internal.support.security.TestCa;
 
 /** All nodes have the same certificate, which names no id. */
 @Tag("release")
@@ -48,7 +48,7 @@ class SharedCertificateTest {
   private static String tls(Path files) {
     return """
     pekko.remote.artery.transport = tls-tcp
-    pekko.remote.artery.ssl.ssl-engine-provider = "org.raftactors.cluster.node.RemotingTls"
+    pekko.remote.artery.ssl.ssl-engine-provider = "org.raftactors.cluster.internal.node.RemotingTls"
     raft-actors.security.tls {
       certificate = "%1$s/certificate", key = "%1$s/key", ca = "%1$s/ca", crl = "%1$s/crl"
     }

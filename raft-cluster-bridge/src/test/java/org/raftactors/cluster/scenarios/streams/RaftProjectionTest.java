@@ -38,7 +38,7 @@ import org.raftactors.cluster.fixtures.Register;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.cluster.internal.client.projection.Runner;
 import org.raftactors.cluster.scenarios.streams.MemoryOffsets.Fault;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.slf4j.LoggerFactory;
 
 /** The runner of projections on one node with two partitions. */

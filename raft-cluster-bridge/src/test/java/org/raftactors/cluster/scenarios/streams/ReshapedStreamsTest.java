@@ -30,11 +30,11 @@ import org.raftactors.RaftStreams;
 import org.raftactors.RangeChange;
 import org.raftactors.RangeChangedException;
 import org.raftactors.Token;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** A slow consumer follows a key into a child and back. */
 @Tag("release")

@@ -9,7 +9,6 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
-import org.raftactors.persistence.rocksdb.WriteTimes;
 import org.raftactors.persistence.rocksdb.internal.files.FreeSpace;
 import org.raftactors.persistence.rocksdb.internal.files.MarkCheck;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;

@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
@@ -31,8 +32,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
-import org.raftactors.core.Role;
-import org.raftactors.testkit.ports.PortReservation;
+import org.raftactors.testkit.internal.ports.PortReservation;
 
 /**
  * A cluster of real nodes in the JVM of a test. Each node has its own actor system, loopback port

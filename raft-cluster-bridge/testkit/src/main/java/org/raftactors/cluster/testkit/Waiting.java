@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 
 /** Waits for the nodes of a test cluster, and explains a wait that fails. */
 final class Waiting {

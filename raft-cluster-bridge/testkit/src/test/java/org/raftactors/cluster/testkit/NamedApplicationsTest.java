@@ -39,10 +39,8 @@ import org.raftactors.Rejection;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
@@ -53,6 +51,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** Named applications on real nodes, through the public API alone. */
 @Tag("long")

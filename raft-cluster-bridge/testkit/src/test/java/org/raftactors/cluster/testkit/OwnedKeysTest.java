@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -28,6 +27,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** {@code ApplyContext.owns} on a node: across splits and merges, restarts and inspection. */
 @Tag("long")

@@ -1,6 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import org.raftactors.persistence.rocksdb.JournalDamage;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 import org.rocksdb.RocksDBException;
 
 /** Notes durably that a persistence id is damaged. */

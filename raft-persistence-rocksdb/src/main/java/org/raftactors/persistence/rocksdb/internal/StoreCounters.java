@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
 
 /** Counts what a store does; a count is an uncontended addition. */
 final class StoreCounters {

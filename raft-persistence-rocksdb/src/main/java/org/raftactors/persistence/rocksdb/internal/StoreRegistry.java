@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
-import org.raftactors.persistence.rocksdb.pekko.PluginStart;
+import org.raftactors.persistence.rocksdb.internal.pekko.PluginStart;
 
 /**
  * The stores of an actor system, one per data directory. They are closed when the system has

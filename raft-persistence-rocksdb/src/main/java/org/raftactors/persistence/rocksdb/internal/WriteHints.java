@@ -1,7 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import org.apache.pekko.persistence.journal.Tagged;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
 
 /** Hints that the events of a write give by their tags. */
 record WriteHints(boolean marked, boolean reserved) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.raftactors.persistence.rocksdb.WriteTimes;
 
 /** Keeps the durations of batches without allocating. The writer records, and anyone reads. */
 final class WriteTimer {

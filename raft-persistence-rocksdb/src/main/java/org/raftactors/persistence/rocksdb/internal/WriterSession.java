@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.internal.database.Database;
 import org.raftactors.persistence.rocksdb.internal.database.EventChecksum;
@@ -24,6 +23,7 @@ import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException
 import org.raftactors.persistence.rocksdb.internal.format.ForgottenEntry;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
 import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
 import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;

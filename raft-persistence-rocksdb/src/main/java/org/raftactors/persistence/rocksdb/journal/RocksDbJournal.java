@@ -10,8 +10,8 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.raftactors.persistence.rocksdb.internal.JournalOperations;
-import org.raftactors.persistence.rocksdb.pekko.OneAnswer;
-import org.raftactors.persistence.rocksdb.pekko.PluginStart;
+import org.raftactors.persistence.rocksdb.internal.pekko.OneAnswer;
+import org.raftactors.persistence.rocksdb.internal.pekko.PluginStart;
 import scala.concurrent.Future;
 
 /**

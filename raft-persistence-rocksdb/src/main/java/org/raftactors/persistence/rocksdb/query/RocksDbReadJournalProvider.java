@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 import org.raftactors.persistence.rocksdb.internal.QueryOperations;
-import org.raftactors.persistence.rocksdb.pekko.PluginStart;
+import org.raftactors.persistence.rocksdb.internal.pekko.PluginStart;
 
 /** The read journal plugin, {@code raft-actors.persistence.rocksdb.query}; created by Pekko. */
 public final class RocksDbReadJournalProvider implements ReadJournalProvider {

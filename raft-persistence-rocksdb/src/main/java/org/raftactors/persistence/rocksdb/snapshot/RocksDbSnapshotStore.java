@@ -13,7 +13,7 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.SnapshotOperations;
 import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
-import org.raftactors.persistence.rocksdb.pekko.PluginStart;
+import org.raftactors.persistence.rocksdb.internal.pekko.PluginStart;
 import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;

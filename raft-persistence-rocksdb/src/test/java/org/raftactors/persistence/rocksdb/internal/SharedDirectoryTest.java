@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 
 /** The store in a directory that somebody else has made, and also uses. */
 class SharedDirectoryTest {

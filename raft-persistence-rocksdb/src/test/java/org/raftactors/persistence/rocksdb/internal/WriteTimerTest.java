@@ -3,7 +3,6 @@ package org.raftactors.persistence.rocksdb.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.raftactors.persistence.rocksdb.WriteTimes;
 
 class WriteTimerTest {
 

@@ -3,9 +3,9 @@ package org.raftactors.internal.actor.machine.answering;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.BatchResults;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /**
  * One command of a batch, as who waits for its outcome.

@@ -12,29 +12,29 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
-import org.raftactors.Reshape;
-import org.raftactors.ReshapeResult;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
+import org.raftactors.TransferOutcome;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.Refusal;
-import org.raftactors.core.TransferOutcome;
-import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.archive.CopiedLog;
 import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.history.ReadHistory;
+import org.raftactors.internal.commands.snapshot.PurgeLog;
 import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.core.Refusal;
+import org.raftactors.internal.core.Uncertainty;
 import org.raftactors.internal.network.remoting.PatientTransfer;
-import org.raftactors.snapshot.PurgeLog;
+import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.ReshapeResult;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
 public final class CoreAnswers {
@@ -95,7 +95,7 @@ public final class CoreAnswers {
       tell(propose.replyTo(), rejected(cause, null, retryAfter));
     } else if (message instanceof ProposeBatch batch) {
       rejectAll(batch, rejected(cause, null, retryAfter));
-    } else if (message instanceof ProposeHosted hosted) {
+    } else if (message instanceof ProposeExactlyOnce hosted) {
       rejectAll(hosted, rejected(cause, null, retryAfter));
     } else if (message instanceof Read read) {
       reject(read, cause, null, retryAfter);
@@ -166,10 +166,10 @@ public final class CoreAnswers {
     answers.flush();
   }
 
-  public static void rejectAll(ProposeHosted batch, ProposalResult<byte[]> result) {
+  public static void rejectAll(ProposeExactlyOnce batch, ProposalResult<byte[]> result) {
     ProposalAnswers answers = new ProposalAnswers();
     for (int i = 0; i < batch.requests().size(); i++) {
-      answers.tell(new HostedRequest(batch, i, null), result);
+      answers.tell(new ExactlyOnceRequest(batch, i, null), result);
     }
     answers.flush();
   }
@@ -230,7 +230,7 @@ public final class CoreAnswers {
   public static int requestsIn(RaftPartition.Command message) {
     if (message instanceof ProposeBatch batch) {
       return batch.commands().size();
-    } else if (message instanceof ProposeHosted hosted) {
+    } else if (message instanceof ProposeExactlyOnce hosted) {
       return hosted.requests().size();
     }
     return message instanceof Propose || message instanceof Read ? 1 : 0;
@@ -240,7 +240,7 @@ public final class CoreAnswers {
   public static @Nullable ActorRef<?> askerOf(RaftPartition.Command message) {
     if (message instanceof ProposeBatch batch) {
       return batch.replyTo();
-    } else if (message instanceof ProposeHosted hosted) {
+    } else if (message instanceof ProposeExactlyOnce hosted) {
       return hosted.replyTo();
     } else if (message instanceof Propose propose) {
       return propose.replyTo();

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.Read;
 import org.raftactors.RejectCause;
+import org.raftactors.Role;
 import org.raftactors.WrongGeneration;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 
 /**
  * Answers to requests that were routed by another key range. Proposals are held against the end of

@@ -20,23 +20,23 @@ import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.actor.machine.MachineTraits;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.network.remoting.LargeMessages;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,7 +106,7 @@ public final class HostAnswers<Q, R> {
    * @return the size of the encoded result, or an estimate if the encoding has to wait
    */
   public long prepare(Object waiter, Applied<R> applied, LogEntry entry) {
-    if (completesResults && !(waiter instanceof HostedRequest)) {
+    if (completesResults && !(waiter instanceof ExactlyOnceRequest)) {
       prepared.add(new Prepared<>(waiter, entry, null, applied));
       return Math.max(allocatedSinceLastResult(), Math.max(usualBytes, evidentSize(applied)));
     }
@@ -178,7 +178,7 @@ public final class HostAnswers<Q, R> {
       return rejected.answer();
     }
     Outcome outcome = Objects.requireNonNull(applied.outcome());
-    if (waiter instanceof HostedRequest) {
+    if (waiter instanceof ExactlyOnceRequest) {
       return new ProposalResult.Committed<>(outcome.encode(), tokenOf(entry.position()));
     }
     return applied instanceof Applied.Refused<R> refused
@@ -220,7 +220,9 @@ public final class HostAnswers<Q, R> {
     return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
   }
 
-  /** Encodes a result of a hosted entry, behind so many bytes of others; null if it is lost. */
+  /**
+   * Encodes a result of an exactly-once entry, behind so many bytes of others; null if it is lost.
+   */
   public byte @Nullable [] encodeToKeep(R result, long bytesBefore, LogEntry entry) {
     try {
       return results.encodeToKeep(result, bytesBefore);

@@ -5,7 +5,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
 
 /** One of several requests that came in one message, and whose outcomes leave together. */
-sealed interface PartOfBatch extends WaitingCommand permits BatchedCommand, HostedRequest {
+sealed interface PartOfBatch extends WaitingCommand permits BatchedCommand, ExactlyOnceRequest {
 
   /** The message. */
   RaftPartition.Command batch();

@@ -9,7 +9,7 @@ import org.raftactors.Propose;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.network.remoting.LargeMessages;
 
 /**
@@ -112,8 +112,9 @@ public final class ProposalAnswers {
       for (ProposalResult<byte[]> result : told) {
         size += sizeOf(result);
       }
-      // A hosted request is sent again if its answer is missing, and then gets its kept result.
-      if (!offer(of, of.answer(told), size) && !(of instanceof HostedRequest)) {
+      // An exactly-once request is sent again if its answer is missing, and then gets its kept
+      // result.
+      if (!offer(of, of.answer(told), size) && !(of instanceof ExactlyOnceRequest)) {
         var lost = told.stream().map(result -> result instanceof Committed<?> ? LOST : result);
         CoreAnswers.tell(of.replyTo(), of.answer(lost.toList()));
       }

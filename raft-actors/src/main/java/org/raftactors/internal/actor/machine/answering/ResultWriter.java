@@ -5,12 +5,12 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.internal.network.remoting.LargeMessages;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.ReturnedNull;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.ReturnedNull;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Read;
 import org.raftactors.RejectCause;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.DrainRate;
-import org.raftactors.core.RaftCore;
-import org.raftactors.core.Uncertainty;
-import org.raftactors.internal.commands.apply.HostedProgress;
+import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
 import org.raftactors.internal.commands.recording.RunningCommand;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.DrainRate;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Uncertainty;
 
 /**
  * Requests that the state machine's host has not answered. Each client gets exactly one answer,
@@ -40,7 +40,7 @@ public final class UnansweredRequests {
     private final AtomicLong servedReads = new AtomicLong();
     private final AtomicLong returnedCalls = new AtomicLong();
     private final AtomicBoolean inOtherCall = new AtomicBoolean();
-    private volatile HostedProgress hosted = HostedProgress.NONE;
+    private volatile ExactlyOnceProgress hosted = ExactlyOnceProgress.NONE;
     private volatile long scheduledMillis = Long.MAX_VALUE;
     private Place lastServed = new Place();
     private volatile @Nullable RunningCommand running;
@@ -73,11 +73,11 @@ public final class UnansweredRequests {
     }
 
     /** At least as new as all that the host has told the shell. */
-    public HostedProgress hosted() {
+    public ExactlyOnceProgress hosted() {
       return hosted;
     }
 
-    public void hosted(HostedProgress newer) {
+    public void hosted(ExactlyOnceProgress newer) {
       hosted = newer;
     }
 

@@ -16,7 +16,7 @@ public sealed interface WaitingCommand permits PartOfBatch, SingleCommand {
 
   /** Returns the traces that came with the request of a waiter of any kind. */
   static Traces tracesOf(@Nullable Object waiter) {
-    if (waiter instanceof HostedRequest hosted) {
+    if (waiter instanceof ExactlyOnceRequest hosted) {
       return TracedPayloads.tracesOf(hosted.batch().requests(), hosted.place());
     }
     return waiter instanceof BatchedCommand plain

@@ -3,7 +3,7 @@ package org.raftactors.internal.actor.machine.applying;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
-import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * Notices a state machine on disk that changes the key of a command, for example by a prefix. Such

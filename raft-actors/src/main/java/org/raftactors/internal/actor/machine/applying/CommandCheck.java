@@ -6,18 +6,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
 
 /**
  * A leader's look at a command before it enters the log: one whose bytes are damaged, or that this
@@ -59,7 +59,7 @@ public final class CommandCheck {
         : null;
   }
 
-  /** Decodes the commands of a hosted entry; null if any of them must not enter the log. */
+  /** Decodes the commands of an exactly-once entry; null if any of them must not enter the log. */
   public @Nullable List<Object> decode(Body body, Object from) {
     List<Object> commands = new ArrayList<>(body.commands().size());
     for (Command command : body.commands()) {
@@ -121,17 +121,17 @@ public final class CommandCheck {
     }
   }
 
-  /** Reads a hosted request; null if it must not enter the log. */
-  public @Nullable HostedEntry readHosted(Payload request, Object from) {
+  /** Reads an exactly-once request; null if it must not enter the log. */
+  public @Nullable ExactlyOnceEntry readExactlyOnceEntry(Payload request, Object from) {
     if (!isIntact(request, from)) {
       return null;
     }
     try {
-      HostedEntry entry = HostedEntry.decode(request);
+      ExactlyOnceEntry entry = ExactlyOnceEntry.decode(request);
       boolean ofLeader =
-          entry instanceof HostedEntry.Fire
+          entry instanceof ExactlyOnceEntry.Fire
               || Recorded.isIn(request)
-              || (entry instanceof HostedEntry.Decide && !entry.body().isEmpty());
+              || (entry instanceof ExactlyOnceEntry.Decide && !entry.body().isEmpty());
       if (!ofLeader) {
         return entry;
       }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * Limits the time for which one delivery of messages holds up a recording leader. A delivery that

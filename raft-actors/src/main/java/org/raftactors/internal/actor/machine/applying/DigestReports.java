@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.core.log.LogEntry;
 
 /**
  * Hands the digests of what is applied to the shell, which compares them, and to a state machine
@@ -83,7 +83,7 @@ public final class DigestReports {
   }
 
   /** Tells the shell what the batch has written. Returns the digest for the state machine. */
-  public byte[] endBatch(LogEntry last, HostedState hosted, ReplayCheck replay) {
+  public byte[] endBatch(LogEntry last, ExactlyOnceState hosted, ReplayCheck replay) {
     if (count > 0) {
       long origin = hosted.writes().origin();
       long[] wrote = count == values.length ? values : Arrays.copyOf(values, count);

@@ -12,35 +12,35 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
-import org.raftactors.codec.Replaying;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.EntryRefused;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Refusal;
-import org.raftactors.core.hosted.ResultList;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.post.IdRows;
-import org.raftactors.core.post.Packet;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.commands.apply.Applied;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.RecordedStep;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.IdGrowth;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.EntryRefused;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Refusal;
+import org.raftactors.internal.core.once.ResultList;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.IdRows;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.bounded.Replaying;
 
 /**
  * The rules by which entries with commands change a state. Replicas and replays share them, so both
  * reach the same state.
  *
- * <p>The table decides on a hosted entry, and the state machine gets what the table lets through.
- * The {@link HostedState} notes what each command has written, or that the state machine has
- * refused it. An entry with a record calls no code of the application.
+ * <p>The table decides on an exactly-once entry, and the state machine gets what the table lets
+ * through. The {@link ExactlyOnceState} notes what each command has written, or that the state
+ * machine has refused it. An entry with a record calls no code of the application.
  *
  * @param <C> commands
  * @param <R> results
@@ -77,7 +77,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     this.partition = partition.value();
   }
 
-  protected abstract HostedState state();
+  protected abstract ExactlyOnceState state();
 
   protected abstract C decode(LogEntry entry, Command command) throws X;
 
@@ -145,8 +145,8 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     return reason;
   }
 
-  /** Applies a hosted entry. */
-  protected final Applied<R> applyHosted(
+  /** Applies an exactly-once entry. */
+  protected final Applied<R> applyExactlyOnceEntry(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws X {
     Recorded record = Recorded.of(entry);
@@ -220,7 +220,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       StateMachine<C, ?, R> machine,
       EntryContext at,
       LogEntry entry,
-      HostedEntry hosted,
+      ExactlyOnceEntry hosted,
       @Nullable Object waiter)
       throws X {
     Post post = posts.get();
@@ -237,11 +237,11 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       }
       return Post.answer(verdict, false);
     }
-    boolean ofTimer = hosted instanceof HostedEntry.Fire;
+    boolean ofTimer = hosted instanceof ExactlyOnceEntry.Fire;
     if (ofTimer && post != null) {
       post.withoutCaller(entry.index());
     }
-    boolean wanted = hosted instanceof HostedEntry.Plain ? waiter != null : !ofTimer;
+    boolean wanted = hosted instanceof ExactlyOnceEntry.Plain ? waiter != null : !ofTimer;
     try {
       byte[] encoded = applyCommands(entry, body, command, wanted);
       noteWrites(at, entry);
@@ -283,7 +283,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   /** Decodes all before any is applied, so that a replica never stops within an entry. */
   @SuppressWarnings("unchecked") // by the same codec
   private List<C> commands(LogEntry entry, Body body, @Nullable Object waiter) throws X {
-    if (waiter instanceof HostedRequest request
+    if (waiter instanceof ExactlyOnceRequest request
         && request.decoded() != null
         && Replaying.readsSameValues()) {
       return (List<C>) request.decoded();

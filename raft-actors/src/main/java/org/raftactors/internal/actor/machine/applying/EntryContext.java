@@ -9,10 +9,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.support.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */
@@ -162,7 +162,7 @@ public final class EntryContext implements BatchContext {
     return new Random(seed());
   }
 
-  /** The context of one command of a hosted entry. */
+  /** The context of one command of an exactly-once entry. */
   public ApplyContext of(Body body, int place) {
     long seed = place == 0 ? seed() : mix(seed() ^ place);
     return of(body, place, () -> new Random(seed));
@@ -170,7 +170,7 @@ public final class EntryContext implements BatchContext {
 
   /** The same with other random numbers, for a command that no replica runs again. */
   public ApplyContext of(Body body, int place, Supplier<RandomGenerator> randomness) {
-    return new HostedContext(entry, generation, owned, body, place, randomness, this);
+    return new ExactlyOnceContext(entry, generation, owned, body, place, randomness, this);
   }
 
   private long seed() {

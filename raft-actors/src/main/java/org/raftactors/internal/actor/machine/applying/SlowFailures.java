@@ -3,8 +3,8 @@ package org.raftactors.internal.actor.machine.applying;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Verdict;
 
 /**
  * Gives the verdict of a request that has failed slowly to the copies of it that were already

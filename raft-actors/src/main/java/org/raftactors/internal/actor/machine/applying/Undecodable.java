@@ -1,10 +1,10 @@
 package org.raftactors.internal.actor.machine.applying;
 
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * A committed command that the codec of this replica cannot read. It must not be skipped, since
@@ -30,7 +30,7 @@ public final class Undecodable extends Exception {
     this.index = entry.index();
   }
 
-  /** For a hosted entry in a format that this release does not know. */
+  /** For an exactly-once entry in a format that this release does not know. */
   Undecodable(LogEntry entry) {
     super("a later release of Raft Actors wrote it");
     this.index = entry.index();

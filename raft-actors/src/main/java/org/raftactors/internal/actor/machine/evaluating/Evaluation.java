@@ -12,46 +12,46 @@ import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.RejectCause;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.PayloadLimit;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.codec.bounded.ValueTooLargeException;
-import org.raftactors.core.Round;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.FailureCause;
-import org.raftactors.core.hosted.Forecast;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.StoredIds;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.actor.machine.ReplicaClock;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.actor.machine.answering.WaitingCommand;
 import org.raftactors.internal.actor.machine.applying.BatchBudget;
 import org.raftactors.internal.actor.machine.applying.CommandCalls;
 import org.raftactors.internal.actor.machine.applying.DeliveryPace;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
-import org.raftactors.internal.actor.machine.applying.HostedApplier;
+import org.raftactors.internal.actor.machine.applying.ExactlyOnceApplier;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.RunningCommand;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.FailureCause;
+import org.raftactors.internal.core.once.Forecast;
+import org.raftactors.internal.core.once.NotOwned;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.StoredIds;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.PayloadLimit;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.raftactors.monitoring.ApplicationFailures;
 
 /**
  * Runs the commands of one {@link Round} at a leader, and returns their records. The commands run
@@ -81,7 +81,7 @@ public final class Evaluation<C, R> {
   private final Round round;
   private final ReplicaClock clock;
   private final EntryContext context;
-  private final HostedApplier<C, R> applier;
+  private final ExactlyOnceApplier<C, R> applier;
   private final CommandCalls<C, R> calls;
   private final Recorder recorder;
   private final Post post;
@@ -100,7 +100,7 @@ public final class Evaluation<C, R> {
   /** The call that the shell has aborted, with which the round ends. */
   private @Nullable RunningCommand aborted;
 
-  /** A request of the round, with its place and its bytes as a hosted entry. */
+  /** A request of the round, with its place and its bytes as an exactly-once entry. */
   private record Request(int place, LogEntry entry, Payload bytes, Envelope read) {
     Body body() {
       return read.entry().body();
@@ -117,7 +117,7 @@ public final class Evaluation<C, R> {
       ReplicaClock clock,
       long quietMillis,
       EntryContext context,
-      HostedApplier<C, R> applier,
+      ExactlyOnceApplier<C, R> applier,
       CommandCalls<C, R> calls,
       Recorder recorder,
       Post post) {
@@ -132,7 +132,8 @@ public final class Evaluation<C, R> {
     this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
     this.ids = forecast.storedIds(draft.ids(), applier.state().log());
     boolean agesIds =
-        quietMillis > HostedTable.MAX_STEP_MILLIS && applier.state().progress().idRowsMillis() >= 0;
+        quietMillis > ExactlyOnceTable.MAX_STEP_MILLIS
+            && applier.state().progress().idRowsMillis() >= 0;
     this.quietSeconds = agesIds ? Math.toIntExact(quietMillis / 1000) : 0;
   }
 
@@ -157,7 +158,7 @@ public final class Evaluation<C, R> {
       Request request = request(records.size());
       Payload record = evaluate(request);
       if (round.timeMayLeap()
-          && (context.hasToldTime() || request.read.entry() instanceof HostedEntry.Prepare)) {
+          && (context.hasToldTime() || request.read.entry() instanceof ExactlyOnceEntry.Prepare)) {
         break;
       }
       records.add(record);
@@ -183,7 +184,7 @@ public final class Evaluation<C, R> {
     Payload bytes = entry.payload();
     if (entry.kind() == EntryKind.COMMAND) {
       Command plain = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
-      bytes = Payload.of(new HostedEntry.Plain(0, Body.of(plain)).encode());
+      bytes = Payload.of(new ExactlyOnceEntry.Plain(0, Body.of(plain)).encode());
     }
     return new Request(place, entry, bytes, Envelope.decode(bytes));
   }
@@ -217,7 +218,7 @@ public final class Evaluation<C, R> {
     Packet packet = request.body().packet();
     return packet != null
         && packet.kind().forgets()
-        && request.read.entry() instanceof HostedEntry.Plain
+        && request.read.entry() instanceof ExactlyOnceEntry.Plain
         && applier.allows(Feature.IDLE_PAIRS)
         && post.admits(context, packet)
         && post.hasMarksOf(packet);
@@ -259,7 +260,7 @@ public final class Evaluation<C, R> {
       return answer(request, Outcome.Kind.ABSENT);
     } else if (!recorder.records()) {
       // This build records only while ids are in rows, which new rows would prolong for ever.
-      return forecast.addsToHeap((HostedEntry.Once) request.read.entry())
+      return forecast.addsToHeap((ExactlyOnceEntry.Once) request.read.entry())
           ? record(request, runCommands(request), Recorded.ID_ON_HEAP)
           : answer(request, Outcome.Kind.FULL);
     }
@@ -277,7 +278,7 @@ public final class Evaluation<C, R> {
   }
 
   private Verdict runCommands(Request request) {
-    HostedEntry entry = request.read.entry();
+    ExactlyOnceEntry entry = request.read.entry();
     long admittedAt = round.admittedAt().get(request.place);
     Verdict ofCopy = applier.slowFailures.find(entry.position(), request.bytes, admittedAt);
     if (ofCopy != null) {
@@ -288,7 +289,7 @@ public final class Evaluation<C, R> {
     long took = verdict instanceof Verdict.Failed ? clock.nanos() - began : 0;
     boolean delivers = entry.body().packet() != null;
     // Equal plain commands are separate requests, but a void round offers an aborted one again.
-    boolean mayRecur = !(entry instanceof HostedEntry.Plain) || delivers || aborted != null;
+    boolean mayRecur = !(entry instanceof ExactlyOnceEntry.Plain) || delivers || aborted != null;
     if (mayRecur && took >= DeliveryPace.LONGEST_NANOS) {
       // A relay may have stopped waiting, and must learn of the failure from its next delivery.
       long until = clock.nanos() + (delivers && returned() == null ? took : 0);
@@ -367,7 +368,7 @@ public final class Evaluation<C, R> {
   private byte @Nullable [] resultOf(Request request, int place, C command, Changes changes) {
     Body body = request.body();
     boolean hasCaller =
-        body.packet() == null && !(request.read.entry() instanceof HostedEntry.Fire);
+        body.packet() == null && !(request.read.entry() instanceof ExactlyOnceEntry.Fire);
     R result =
         calls.call(
             (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
@@ -448,7 +449,7 @@ public final class Evaluation<C, R> {
   @SuppressWarnings("unchecked") // by the same codec
   private C command(Request request, int place) {
     Object waiter = round.waiters().get(request.place);
-    if (waiter instanceof HostedRequest hosted && hosted.decoded() != null) {
+    if (waiter instanceof ExactlyOnceRequest hosted && hosted.decoded() != null) {
       return (C) hosted.decoded().get(place);
     } else if (waiter instanceof WaitingCommand plain && plain.decoded() != null) {
       return (C) plain.decoded();
@@ -465,12 +466,12 @@ public final class Evaluation<C, R> {
     if (thrown instanceof KeyNotOwnedException foreign) {
       NotOwned reason = applier.notOwned(foreign);
       applier.refused(request.entry, reason, foreign, false);
-      HostedEntry hosted = request.read.entry();
+      ExactlyOnceEntry hosted = request.read.entry();
       boolean staysFree =
-          hosted instanceof HostedEntry.Once || hosted instanceof HostedEntry.Decide;
+          hosted instanceof ExactlyOnceEntry.Once || hosted instanceof ExactlyOnceEntry.Decide;
       return new Verdict.Failed(place, new Failure.ForeignKey(reason.position(), !staysFree));
     } else if (thrown instanceof Declined declined) {
-      if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
+      if (request.read.entry() instanceof ExactlyOnceEntry.Fire) { // No caller learns the cause.
         applier.failed(
             new IllegalStateException("a timer stays pending. " + declined.getMessage()),
             request.read.entry(),

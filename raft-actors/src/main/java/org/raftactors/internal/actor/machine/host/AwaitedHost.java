@@ -3,8 +3,8 @@ package org.raftactors.internal.actor.machine.host;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * The host of a state machine that is not there yet: keeps the few messages that come before it,

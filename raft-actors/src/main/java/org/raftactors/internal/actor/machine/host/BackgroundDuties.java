@@ -12,10 +12,10 @@ import org.raftactors.RaftPartition;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.answering.HostAnswers;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.StoredCommands;
-import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems;
 
 /**
  * The list of all {@linkplain BackgroundDuty background duties} of a {@link StateMachineHost},
@@ -74,7 +74,7 @@ final class BackgroundDuties {
   }
 
   /** Called when the host has a new state: after a start, a received snapshot or a new fence. */
-  void start(HostedState hosted, @Nullable Post rows) {
+  void start(ExactlyOnceState hosted, @Nullable Post rows) {
     StoredCommands timers = new StoredTimers(hosted);
     decoding.start(rows == null ? List.of(timers) : List.of(rows.stored(), timers));
   }

@@ -11,12 +11,12 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.actor.machine.DecodingPace;
 import org.raftactors.internal.commands.post.StoredCommands;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Kind;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Kind;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 /**
  * Decodes the commands that wait in a replica's state, so that a build which cannot read them says

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import java.util.Optional;
 import org.raftactors.Codec;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.core.hosted.Command;
 import org.raftactors.internal.commands.post.StoredCommands;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /**
  * The reason why a leader with this build would refuse a stored command.

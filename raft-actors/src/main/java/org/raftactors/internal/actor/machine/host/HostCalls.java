@@ -5,7 +5,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.codec.ValueCheck;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
@@ -15,6 +14,7 @@ import org.raftactors.internal.commands.calls.attempts.CallSweep;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.settings.BackgroundWork;
 
 /**

@@ -4,17 +4,17 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.Round;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.reshape.SourceStaged;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotTaker;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
 
 /** Message to the {@link StateMachineHost}. It never leaves the process. */
 public sealed interface HostMessage {
@@ -87,7 +87,7 @@ public sealed interface HostMessage {
    * @param number goes with the answer
    * @param decision as its proposer sent it
    */
-  record Complete(long number, HostedEntry.Decide decision) implements HostMessage {}
+  record Complete(long number, ExactlyOnceEntry.Decide decision) implements HostMessage {}
 
   /**
    * Look requests up in the table, and answer with {@code ShellMessage.Known}.
@@ -107,7 +107,7 @@ public sealed interface HostMessage {
   public record FindDue(long logMillis, int maxCount, long maxBytes) implements HostMessage {}
 
   /**
-   * A log with hosted entries stands durably on a later base.
+   * A log with exactly-once entries stands durably on a later base.
    *
    * @param index of that base
    */

@@ -13,19 +13,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.HostedResult;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Rejection;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.Tenancy;
@@ -37,16 +28,25 @@ import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.post.Relay;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.util.KeySpace;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -214,7 +214,7 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
   }
 
   /** Adds entries for due commands and suspensions, and returns the log time of the next call. */
-  long addDue(long now, List<HostedEntry> entries) {
+  long addDue(long now, List<ExactlyOnceEntry> entries) {
     Post post = tenancy.post();
     if (post == null) {
       return Long.MAX_VALUE;
@@ -224,12 +224,12 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
     Posts.get(actor.getSystem()).noteOverdue(this, searched.overdue());
     if (!due.isEmpty()) {
       long position = blueprint.environment().lookup().keySpace().position(due.get(0).from());
-      entries.add(new HostedEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
+      entries.add(new ExactlyOnceEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
     }
     Suspension next = suspensions.next();
     if (next != null && next.untilMillis() <= now) {
       long position = blueprint.environment().lookup().keySpace().position(next.key());
-      entries.add(new HostedEntry.Plain(position, next.request(Suspension.Stage.EXPIRED, 0)));
+      entries.add(new ExactlyOnceEntry.Plain(position, next.request(Suspension.Stage.EXPIRED, 0)));
     }
     return Math.min(searched.nextMillis(), suspensions.nextMillis());
   }
@@ -398,12 +398,12 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
 
   @Override
   public CompletionStage<Integer> propose(String key, Body body) {
-    Payload entry = Payload.of(new HostedEntry.Plain(0, body).encode());
+    Payload entry = Payload.of(new ExactlyOnceEntry.Plain(0, body).encode());
     List<Payload> entries = TracedPayloads.of(List.of(entry), only -> Traces.of(body));
-    CompletionStage<HostedResult> answer =
+    CompletionStage<ExactlyOnceResult> answer =
         AskPattern.ask(
             shell,
-            replyTo -> new ProposeHosted(0, entries, replyTo),
+            replyTo -> new ProposeExactlyOnce(0, entries, replyTo),
             DEADLINE,
             actor.getSystem().scheduler());
     return Stages.plain(answer).thenApply(results -> verdictOf(results.results().get(0)));

@@ -12,9 +12,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.tracing.Tracing;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Work of the {@link StateMachineHost} that ends on other threads. During a pause its messages wait

@@ -3,16 +3,16 @@ package org.raftactors.internal.actor.machine.host;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.Checkpoints;
-import org.raftactors.internal.commands.apply.HostedState;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.snapshot.OfferedView;
-import org.raftactors.snapshot.SnapshotPostponed;
-import org.raftactors.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
+import org.raftactors.internal.commands.snapshot.OfferedView;
+import org.raftactors.internal.commands.snapshot.SnapshotPostponed;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /** Makes the views for snapshots, and takes them back. Belongs to the {@link StateMachineHost}. */
 final class HostViews {
@@ -45,7 +45,7 @@ final class HostViews {
    */
   SnapshotTaker.Command take(
       @Nullable StateMachine<?, ?, ?> machine,
-      HostedState hosted,
+      ExactlyOnceState hosted,
       LogPosition position,
       boolean anyway) {
     boolean wanted = source.wantsView() || (anyway && position.index() > 0);

@@ -8,8 +8,8 @@ import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.applying.BatchBudget;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
  * Bounds the memory and the time for which the changes of a state machine wait. The timer also runs

@@ -12,7 +12,7 @@ import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.starting.JournalReader;
 import org.raftactors.internal.actor.machine.starting.StartingIncarnation;
 import org.raftactors.internal.actor.machine.starting.StateMachineRecovery;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
  * All that the parent gives to one incarnation of a replica.

@@ -3,13 +3,13 @@ package org.raftactors.internal.actor.machine.host;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
-import org.raftactors.internal.commands.apply.HostedState;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
  * Tells a state machine its key range, and asks it for the size of its storage. Belongs to the
@@ -30,14 +30,14 @@ final class MachineFacts {
   }
 
   /** The state has begun, or a split or merge has changed it. */
-  void tellRange(StateMachine<?, ?, ?> machine, HostedState hosted) {
+  void tellRange(StateMachine<?, ?, ?> machine, ExactlyOnceState hosted) {
     KeyRange range = rangeOf(hosted);
     call("take its key range", () -> machine.onKeyRange(range));
     askSize(machine);
     bytesUntilAsking = 0; // the batch of a split or merge has not ended yet
   }
 
-  KeyRange rangeOf(HostedState hosted) {
+  KeyRange rangeOf(ExactlyOnceState hosted) {
     ReplicaLookup lookup = blueprint.environment().lookup();
     return hosted
         .range()

@@ -11,29 +11,30 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
-import org.raftactors.codec.Replaying;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.reshape.Attachment;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.SeedHeader;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.StagedSource;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.internal.commands.reshape.SplitHolds;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.support.codec.bounded.Replaying;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
- * Applies splits and merges to the state machine and the hosted state, and tells the node. Belongs
- * to the {@link StateMachineHost}. Nothing here is durable: the log keeps a split until {@link
- * SplitHolds} lets a snapshot pass it, and the node keeps a source until a snapshot includes it.
+ * Applies splits and merges to the state machine and the exactly-once state, and tells the node.
+ * Belongs to the {@link StateMachineHost}. Nothing here is durable: the log keeps a split until
+ * {@link SplitHolds} lets a snapshot pass it, and the node keeps a source until a snapshot includes
+ * it.
  */
 final class Reshaper<C, Q, R> {
 
@@ -96,7 +97,7 @@ final class Reshaper<C, Q, R> {
    */
   void split(
       StateMachine<C, Q, R> machine,
-      HostedState hosted,
+      ExactlyOnceState hosted,
       LogEntry entry,
       Attachment.Split split,
       Runnable next) {
@@ -183,7 +184,7 @@ final class Reshaper<C, Q, R> {
   /** Takes over the keys of a source that was restored. */
   void absorb(
       StateMachine<C, Q, R> machine,
-      HostedState hosted,
+      ExactlyOnceState hosted,
       LogEntry entry,
       Attachment.Absorb absorb,
       StagedSource<C, Q, R> source) {

@@ -14,15 +14,15 @@ import org.raftactors.StateMachine;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.TrackedView;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.TakerFailures;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.TakerFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +43,7 @@ final class Seeding {
    * @param hosted of the same keys
    * @param temporary true if the child must not serve from this state machine
    */
-  record Part(StateMachine<?, ?, ?> machine, HostedState hosted, boolean temporary) {}
+  record Part(StateMachine<?, ?, ?> machine, ExactlyOnceState hosted, boolean temporary) {}
 
   private static final Logger logger = LoggerFactory.getLogger(Seeding.class);
 

@@ -21,21 +21,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
-import org.raftactors.ResultStore;
 import org.raftactors.StateMachine;
-import org.raftactors.codec.Replaying;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.Round;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.post.WatchRequest;
-import org.raftactors.core.reshape.Attachment;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ShellMessage;
@@ -51,26 +37,40 @@ import org.raftactors.internal.actor.machine.applying.ChangedKeys;
 import org.raftactors.internal.actor.machine.applying.CommandCalls;
 import org.raftactors.internal.actor.machine.applying.DigestReports;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
-import org.raftactors.internal.actor.machine.applying.HostedApplier;
+import org.raftactors.internal.actor.machine.applying.ExactlyOnceApplier;
 import org.raftactors.internal.actor.machine.applying.Undecodable;
 import org.raftactors.internal.actor.machine.evaluating.Evaluation;
 import org.raftactors.internal.actor.machine.starting.Checkpoints;
-import org.raftactors.internal.actor.machine.starting.HostedReplay;
+import org.raftactors.internal.actor.machine.starting.ExactlyOnceReplay;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.actor.machine.starting.StoredResults;
 import org.raftactors.internal.commands.apply.Applied;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.commands.recording.ResultStore;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.StateSize;
-import org.raftactors.snapshot.RestoreOutcome;
-import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.commands.snapshot.RestoreOutcome;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.post.WatchRequest;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.support.codec.bounded.Replaying;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.StateSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,7 +134,7 @@ public final class StateMachineHost<C, Q, R> {
   private final SnapshotSource source;
   private final ChangedKeys<C> keys;
   private final CommandCalls<C, R> calls;
-  private final HostedApplier<C, R> hosted;
+  private final ExactlyOnceApplier<C, R> hosted;
   private final DigestReports digests;
   private final Checkpoints checkpoints;
   private final HostViews views;
@@ -191,7 +191,7 @@ public final class StateMachineHost<C, Q, R> {
                 || blueprint.environment().lookup().initialRange().isPresent());
     this.keys = new ChangedKeys<>(blueprint.codecs(), mayRefuseKeys);
     this.calls = new CommandCalls<>(blueprint, progress, keys, actor.getSystem());
-    this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
+    this.hosted = new ExactlyOnceApplier<>(start, calls, answers, progress, actor.getSystem());
     this.digests = new DigestReports(start, shell);
     this.checkpoints = new Checkpoints(start);
     this.views = new HostViews(tenancy, source, progress);
@@ -242,7 +242,7 @@ public final class StateMachineHost<C, Q, R> {
         });
   }
 
-  private void begin(HostedReplay.@Nullable Ahead ahead) {
+  private void begin(ExactlyOnceReplay.@Nullable Ahead ahead) {
     blueprint.reshapeWatch().started(divisible);
     if (ahead != null) {
       source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
@@ -285,7 +285,7 @@ public final class StateMachineHost<C, Q, R> {
     } else if (message instanceof HostMessage.FindKnown find) {
       shell.tell(new ShellMessage.Known(find.number(), hosted.state().knows(find.requests())));
     } else if (message instanceof HostMessage.FindDue find) {
-      List<HostedEntry> due =
+      List<ExactlyOnceEntry> due =
           new ArrayList<>(hosted.due(find.logMillis(), find.maxCount(), find.maxBytes()));
       boolean serves = stateMachine != null && !blocked;
       progress.scheduledMillis(serves ? duties.post.addDue(find.logMillis(), due) : Long.MAX_VALUE);
@@ -324,7 +324,7 @@ public final class StateMachineHost<C, Q, R> {
     long quietMillis =
         Math.min(
             Duration.ofNanos(clock.nanos() - appliedAt).toMillis(),
-            hosted.state().progress().expiry().recordMillis() - HostedTable.MAX_STEP_MILLIS);
+            hosted.state().progress().expiry().recordMillis() - ExactlyOnceTable.MAX_STEP_MILLIS);
     var evaluation =
         new Evaluation<>(
             round,
@@ -486,7 +486,7 @@ public final class StateMachineHost<C, Q, R> {
         });
   }
 
-  private HostedState pass(LogEntry entry) {
+  private ExactlyOnceState pass(LogEntry entry) {
     count(entry);
     hosted.state().pass(entry);
     return hosted.state();

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.raftactors.core.hosted.DeferredCommands;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.post.StoredCommands;
+import org.raftactors.internal.core.once.DeferredCommands;
 
 /** The pending timers and open tickets of a replica, which keep only digests of their keys. */
-record StoredTimers(HostedState state) implements StoredCommands {
+record StoredTimers(ExactlyOnceState state) implements StoredCommands {
 
   @Override
   public List<Item> after(byte[] place) {

@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.WatchAnswer;
-import org.raftactors.core.post.WatchRequest;
+import org.raftactors.internal.core.post.WatchAnswer;
+import org.raftactors.internal.core.post.WatchRequest;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /**

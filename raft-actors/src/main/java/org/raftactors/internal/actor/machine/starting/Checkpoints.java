@@ -1,22 +1,22 @@
 package org.raftactors.internal.actor.machine.starting;
 
-import org.raftactors.core.hosted.HostedRestore;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.step.StepBound;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
-import org.raftactors.internal.commands.apply.HostedCheckpoint;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceCheckpoint;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.post.CheckpointStore;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.once.ExactlyOnceRestore;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.core.write.DurableState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a state machine on disk stores a {@link HostedCheckpoint}, and whether a start may
- * use it. A large state takes snapshots seldom, and without a checkpoint the {@link HostedReplay}
- * reads all entries since the newest snapshot.
+ * Decides when a state machine on disk stores an {@link ExactlyOnceCheckpoint}, and whether a start
+ * may use it. A large state takes snapshots seldom, and without a checkpoint the {@link
+ * ExactlyOnceReplay} reads all entries since the newest snapshot.
  *
  * <p>An instance belongs to the {@code StateMachineHost}. A checkpoint is written in one atomic
  * batch with the rows, so a crash leaves an earlier checkpoint with earlier rows. It only shortens
@@ -38,7 +38,7 @@ public final class Checkpoints {
   private long bytesSinceLast;
 
   public Checkpoints(RecoveredStateMachine<?, ?, ?> start) {
-    HostedReplay.Ahead ahead = start.ahead();
+    ExactlyOnceReplay.Ahead ahead = start.ahead();
     this.tenancy = start.tenancy();
     this.bytesSinceLast = ahead == null ? 0 : ahead.replayedBytes();
   }
@@ -49,7 +49,7 @@ public final class Checkpoints {
    *
    * @param endsBatch true if the batch has no further entry
    */
-  public void applied(LogEntry entry, HostedState state, boolean endsBatch) {
+  public void applied(LogEntry entry, ExactlyOnceState state, boolean endsBatch) {
     bytesSinceLast += entry.sizeBytes();
     if (endsBatch && tenancy.results() instanceof CheckpointStore store) {
       long size = state.estimatedBytes();
@@ -64,7 +64,7 @@ public final class Checkpoints {
    * Renews the checkpoint before a snapshot. A purge takes a snapshot, and must leave no expired
    * result or command behind. Deleting would not do, because the snapshot may never be finished.
    */
-  public static void renew(Tenancy tenancy, HostedState state, LogPosition position) {
+  public static void renew(Tenancy tenancy, ExactlyOnceState state, LogPosition position) {
     if (tenancy.results() instanceof CheckpointStore store && store.checkpoint() != null) {
       boolean fits = state.estimatedBytes() <= MAX_TABLE_BYTES;
       store.replaceCheckpoint(fits ? state.checkpoint(position).encode() : null);
@@ -75,8 +75,8 @@ public final class Checkpoints {
    * Moves the beginning of a replay forward to the stored checkpoint, if that fits. A replay must
    * not skip a split or merge, because the new partitions may still depend on it. Blocks.
    */
-  static HostedReplay.Origin shorten(
-      HostedReplay.Origin from, RecoveredStateMachine<?, ?, ?> own, DurableState durable) {
+  static ExactlyOnceReplay.Origin shorten(
+      ExactlyOnceReplay.Origin from, RecoveredStateMachine<?, ?, ?> own, DurableState durable) {
     byte[] stored =
         from.index() < own.position().index()
                 && own.tenancy().results() instanceof CheckpointStore store
@@ -86,14 +86,14 @@ public final class Checkpoints {
       return from;
     }
     ReplicaBlueprint<?, ?, ?> blueprint = own.blueprint();
-    HostedRestore restore =
-        new HostedRestore(
+    ExactlyOnceRestore restore =
+        new ExactlyOnceRestore(
             blueprint.spec().partition().value(),
             blueprint.settings().keptResultsBytes(),
             own.tenancy().resultMemory());
-    HostedCheckpoint checkpoint;
+    ExactlyOnceCheckpoint checkpoint;
     try {
-      checkpoint = HostedCheckpoint.decode(stored, restore);
+      checkpoint = ExactlyOnceCheckpoint.decode(stored, restore);
     } catch (IllegalArgumentException e) {
       logger.warn(
           "{} reads its log instead of its checkpoint: {}", blueprint.label(), e.getMessage());
@@ -106,7 +106,7 @@ public final class Checkpoints {
             && durable.terms().contains(checkpoint.position())
             && durable.configurations().at(index).fence().equals(from.state().fence());
     return fits
-        ? new HostedReplay.Origin(from.state().with(checkpoint), index, from.snapshot())
+        ? new ExactlyOnceReplay.Origin(from.state().with(checkpoint), index, from.snapshot())
         : from;
   }
 }

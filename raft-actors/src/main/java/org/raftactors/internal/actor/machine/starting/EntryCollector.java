@@ -2,10 +2,10 @@ package org.raftactors.internal.actor.machine.starting;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.core.Effect;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.TermRanges;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.TermRanges;
+import org.raftactors.internal.core.write.Written;
 
 /**
  * Picks the entries of a range out of journal events. The journal also holds entries that were

@@ -12,12 +12,12 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.raftactors.PartitionSettings;
-import org.raftactors.core.Effect;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.snapshot.TimerLimit;
 import scala.util.Try;
 
 /**

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.StoredDigest;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
 
 /** Finds the digests with which a state machine with storage of its own goes on after a start. */
 final class KeptDigest {
@@ -22,7 +22,7 @@ final class KeptDigest {
    * @param hosted gets the digest of the writes, and the refused entries
    * @return the digest of the entries
    */
-  static AppliedDigest fromStorage(byte[] stored, HostedState hosted) {
+  static AppliedDigest fromStorage(byte[] stored, ExactlyOnceState hosted) {
     if (stored.length == 0) {
       return AppliedDigest.unknown();
     }
@@ -35,7 +35,7 @@ final class KeptDigest {
    * Takes up the digest of the snapshot at the state's index, if the storage has none. A state has
    * no digest of its own between a restore and the end of the next batch. Blocks.
    *
-   * @param own the state machine; its hosted state gets the digest of the writes
+   * @param own the state machine; its exactly-once state gets the digest of the writes
    * @param withinLog the snapshots that the log goes on from
    * @return the origin of the state machine, with the digest of the entries
    */
@@ -49,10 +49,10 @@ final class KeptDigest {
     for (SnapshotInfo info : withinLog) {
       if (info.position().equals(own.position())) {
         try {
-          own.hosted().adopt(snapshots.hostedState(info));
+          own.hosted().adopt(snapshots.exactlyOnceState(info));
           return origin.with(AppliedDigest.of(info.header().digest()));
         } catch (UnusableSnapshotException e) {
-          return origin; // whoever needs its hosted state reports the damage
+          return origin; // whoever needs its exactly-once state reports the damage
         }
       }
     }

@@ -10,29 +10,29 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.MachineTraits;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.StoredDigest;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.commands.snapshot.RestoreFailedException;
+import org.raftactors.internal.commands.snapshot.RestoreOutcome;
+import org.raftactors.internal.commands.snapshot.Restoring;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.RestoreFailedException;
-import org.raftactors.snapshot.RestoreOutcome;
-import org.raftactors.snapshot.Restoring;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.UnusableSnapshotException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,9 +54,9 @@ public record RecoveredStateMachine<C, Q, R>(
     StateMachine<C, Q, R> stateMachine,
     LogPosition position,
     SnapshotSource.Origin origin,
-    HostedState hosted,
+    ExactlyOnceState hosted,
     MachineTraits traits,
-    HostedReplay.@Nullable Ahead ahead) {
+    ExactlyOnceReplay.@Nullable Ahead ahead) {
 
   private static final Logger logger = LoggerFactory.getLogger(RecoveredStateMachine.class);
 
@@ -71,7 +71,8 @@ public record RecoveredStateMachine<C, Q, R>(
    * @param oldestKept the index of the oldest snapshot that is kept beside it
    * @param newest the newest snapshot within the log, null without one
    * @param damaged snapshots that cannot be used, to be reported by name
-   * @param hostedIndex of the last entry in the hosted state; {@link HostedReplay} adds the rest
+   * @param exactlyOnceIndex of the last entry in the exactly-once state; {@link ExactlyOnceReplay}
+   *     adds the rest
    */
   public record Outcome<C, Q, R>(
       RecoveredStateMachine<C, Q, R> start,
@@ -79,7 +80,7 @@ public record RecoveredStateMachine<C, Q, R>(
       long oldestKept,
       @Nullable SnapshotInfo newest,
       List<UnusableSnapshotException> damaged,
-      long hostedIndex) {
+      long exactlyOnceIndex) {
 
     /** Of the last entry in the newest snapshot: after a restored backup, no entry has it. */
     public long timestampMillis() {
@@ -88,7 +89,7 @@ public record RecoveredStateMachine<C, Q, R>(
 
     /**
      * Tells whether a rebuildable state has changed its key range after the snapshot that its
-     * hosted state comes from. It may have given away keys whose seed was never written.
+     * exactly-once state comes from. It may have given away keys whose seed was never written.
      */
     private boolean mustReshapeAgain() {
       return start.traits.rebuildable()
@@ -100,7 +101,7 @@ public record RecoveredStateMachine<C, Q, R>(
       return new Outcome<>(start.withoutState(), null, 0, null, damaged, 0);
     }
 
-    Outcome<C, Q, R> ahead(LogPosition position, HostedReplay.Ahead ahead) {
+    Outcome<C, Q, R> ahead(LogPosition position, ExactlyOnceReplay.Ahead ahead) {
       return new Outcome<>(
           new RecoveredStateMachine<>(
               start.blueprint,
@@ -131,7 +132,7 @@ public record RecoveredStateMachine<C, Q, R>(
 
   /**
    * Makes the state machine and gives it the newest good snapshot that lies within the log, unless
-   * its own storage is as far as the log's base and the hosted state there can be made again.
+   * its own storage is as far as the log's base and the exactly-once state there can be made again.
    * Blocks.
    *
    * @param tenancy of the incarnation
@@ -173,7 +174,7 @@ public record RecoveredStateMachine<C, Q, R>(
     if (own.position().index() > 0 && own.position().index() >= base) {
       Outcome<C, Q, R> kept = own.keepingOwnState(durable, snapshots);
       if (kept != null
-          && own.lacksResultsAfter(kept.hostedIndex())
+          && own.lacksResultsAfter(kept.exactlyOnceIndex())
           && own.canBeRebuilt(durable, snapshots)) {
         own = own.discarded(durable, "was just restored from a snapshot that is lost");
       } else if (kept != null
@@ -211,7 +212,7 @@ public record RecoveredStateMachine<C, Q, R>(
       discard(blueprint, tenancy); // only applying the log again tells which entries are refused
       without = withOwnState(blueprint, tenancy, durable);
     }
-    // Storage of its own is of no use without the hosted state that belongs to it.
+    // Storage of its own is of no use without the exactly-once state that belongs to it.
     return new Outcome<>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
   }
@@ -334,7 +335,7 @@ public record RecoveredStateMachine<C, Q, R>(
         index);
   }
 
-  /** Goes on with storage of its own; null if no hosted state leads up to that. */
+  /** Goes on with storage of its own; null if no exactly-once state leads up to that. */
   private @Nullable Outcome<C, Q, R> keepingOwnState(DurableState durable, Snapshots snapshots) {
     try {
       List<SnapshotInfo> within =
@@ -343,11 +344,12 @@ public record RecoveredStateMachine<C, Q, R>(
               .toList();
       List<UnusableSnapshotException> damaged = new ArrayList<>();
       SnapshotSource.Origin digested = KeptDigest.orFromSnapshot(this, snapshots, within);
-      HostedReplay.Origin saved = HostedReplay.origin(this, durable, snapshots, within, damaged);
+      ExactlyOnceReplay.Origin saved =
+          ExactlyOnceReplay.origin(this, durable, snapshots, within, damaged);
       if (saved == null || within.stream().anyMatch(info -> isReshapedAhead(info, saved))) {
         return null;
       }
-      HostedReplay.Origin from = Checkpoints.shorten(saved, this, durable);
+      ExactlyOnceReplay.Origin from = Checkpoints.shorten(saved, this, durable);
       from.state().adopt(hosted);
       long timestamp =
           within.stream().mapToLong(info -> info.header().timestampMillis()).max().orElse(0);
@@ -371,7 +373,7 @@ public record RecoveredStateMachine<C, Q, R>(
   }
 
   /** Such a snapshot may include a merge whose source is not staged any more. */
-  private boolean isReshapedAhead(SnapshotInfo info, HostedReplay.Origin from) {
+  private boolean isReshapedAhead(SnapshotInfo info, ExactlyOnceReplay.Origin from) {
     return info.position().index() > position.index()
         && !info.header().base().configuration().fence().equals(from.state().fence());
   }
@@ -522,8 +524,9 @@ public record RecoveredStateMachine<C, Q, R>(
     boolean fresh = position.index() == 0;
     // The entry there is not at hand, but none is later than the last one.
     long timestamp = fresh ? 0 : durable.lastTimestampMillis();
-    HostedState hosted =
-        HostedState.empty(blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0);
+    ExactlyOnceState hosted =
+        ExactlyOnceState.empty(
+            blueprint.spec().partition(), blueprint.settings().keptResultsBytes(), 0);
     AppliedDigest digest = usable ? AppliedDigest.empty() : AppliedDigest.unknown();
     if (!fresh) {
       digest = ask(blueprint, () -> KeptDigest.fromStorage(stateMachine.durableDigest(), hosted));

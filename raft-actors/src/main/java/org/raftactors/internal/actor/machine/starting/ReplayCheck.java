@@ -1,10 +1,10 @@
 package org.raftactors.internal.actor.machine.starting;
 
-import org.raftactors.core.write.WriteMark;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.apply.StoredDigest;
 import org.raftactors.internal.commands.apply.WriteDigest;
-import org.raftactors.monitoring.FailureCode;
+import org.raftactors.internal.core.write.WriteMark;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
  * Compares a replay with what the same entries wrote before the start. If all replicas replay with

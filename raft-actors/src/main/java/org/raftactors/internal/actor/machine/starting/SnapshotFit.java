@@ -3,11 +3,11 @@ package org.raftactors.internal.actor.machine.starting;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.raftactors.core.Effect;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.write.DurableState;
 
 /**
  * Finds, at a start, the snapshots of a history that the log has given up. They remain if a log is

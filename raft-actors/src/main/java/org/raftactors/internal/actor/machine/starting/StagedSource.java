@@ -11,32 +11,33 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.RestoreFailedException;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.RestoreFailedException;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.UnusableSnapshotException;
 
 /**
  * The outcome of reading the snapshot that the node has staged for a merge.
  *
  * @param machine has restored it, and is a guest of the tenancy; null if none has
- * @param hosted its hosted state; null if the snapshot is of no use
+ * @param hosted its exactly-once state; null if the snapshot is of no use
  * @param problem reason for that, which the node was told; else empty
  */
 public record StagedSource<C, Q, R>(
-    @Nullable StateMachine<C, Q, R> machine, @Nullable HostedState hosted, String problem) {
+    @Nullable StateMachine<C, Q, R> machine, @Nullable ExactlyOnceState hosted, String problem) {
 
   private interface Reader<C, Q, R> {
-    StagedSource<C, Q, R> read(ForeignSnapshot snapshot, HostedState hosted) throws IOException;
+    StagedSource<C, Q, R> read(ForeignSnapshot snapshot, ExactlyOnceState hosted)
+        throws IOException;
   }
 
-  /** Reads the hosted state only. Blocks. */
-  static <C, Q, R> StagedSource<C, Q, R> hostedOf(
+  /** Reads the exactly-once state only. Blocks. */
+  static <C, Q, R> StagedSource<C, Q, R> exactlyOnceStateOf(
       ReplicaBlueprint<C, Q, R> survivor, Tenancy tenancy, MergeSource source) {
     return read(
         survivor, tenancy, source, (snapshot, hosted) -> new StagedSource<>(null, hosted, ""));
@@ -113,7 +114,8 @@ public record StagedSource<C, Q, R>(
         return lacking(survivor, source, "the staged snapshot is another one: " + header);
       }
       long kept = survivor.settings().keptResultsBytes();
-      return reader.read(snapshot, snapshot.hostedState(kept, tenancy.resultMemory().forSource()));
+      return reader.read(
+          snapshot, snapshot.exactlyOnceState(kept, tenancy.resultMemory().forSource()));
     } catch (UnusableSnapshotException e) {
       return lacking(survivor, source, String.valueOf(e.getMessage()));
     } catch (IOException e) {

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.machine.Tenancy;
-import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /** The parts of a replica's incarnation that the start of its state machine uses. */
 public interface StartingIncarnation<C, Q, R> {

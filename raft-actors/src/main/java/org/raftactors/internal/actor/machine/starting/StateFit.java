@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.raftactors.StateMachine;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.apply.EntryMark;
 import org.raftactors.internal.commands.apply.StoredDigest;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
  * Checks a state in storage of its own against the log. A start counts the log as committed up to

@@ -18,27 +18,27 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.StorageFailure;
-import org.raftactors.core.Effect;
-import org.raftactors.core.log.RaftLog;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.machine.StateDiverged;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.apply.EntryMark;
+import org.raftactors.internal.commands.snapshot.Outvoted;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
+import org.raftactors.internal.core.Effect;
+import org.raftactors.internal.core.log.RaftLog;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailurePhrases;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.monitoring.StatusDetail;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.FailurePhrases;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.monitoring.StatusDetail;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.Outvoted;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.TimerLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -196,7 +196,7 @@ public final class StateMachineRecovery<C, Q, R> {
       StartingIncarnation<C, Q, R> incarnation,
       DurableState durable,
       RecoveredStateMachine.Outcome<C, Q, R> outcome) {
-    return HostedReplay.run(incarnation, durable, outcome, blueprint.limits(system).blocking())
+    return ExactlyOnceReplay.run(incarnation, durable, outcome, blueprint.limits(system).blocking())
         .handle((replayed, failure) -> new Done<>(failure == null ? replayed : outcome, failure));
   }
 

@@ -3,15 +3,15 @@ package org.raftactors.internal.actor.machine.starting;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ResultStore;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.ResultChanges;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancy;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.FailureCode;
+import org.raftactors.internal.commands.recording.ResultStore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.ResultChanges;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /**
  * Writes the results that a replica keeps for retries to its {@link ResultStore}, and reads them
@@ -19,7 +19,7 @@ import org.raftactors.monitoring.FailureCode;
  * It is as durable as the state: if a crash loses a batch, its commands give their results again.
  *
  * <p>A result is stored as an encoded {@link Outcome}. An instance reads for one {@link
- * HostedReplay}.
+ * ExactlyOnceReplay}.
  */
 public final class StoredResults {
 

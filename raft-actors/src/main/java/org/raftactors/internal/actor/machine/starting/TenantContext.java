@@ -2,17 +2,17 @@ package org.raftactors.internal.actor.machine.starting;
 
 import java.util.Optional;
 import org.raftactors.Codec;
-import org.raftactors.KeySpace;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.ResultStore;
 import org.raftactors.StorageFailure;
-import org.raftactors.codec.KeyedCodec;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.commands.recording.ResultStore;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The context that the factory gets from one incarnation of a replica. */
 record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)

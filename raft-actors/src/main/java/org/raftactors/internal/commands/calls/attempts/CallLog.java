@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

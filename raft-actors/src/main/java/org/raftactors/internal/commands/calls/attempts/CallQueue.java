@@ -2,10 +2,10 @@ package org.raftactors.internal.commands.calls.attempts;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * What a runner knows about one leader's calls of its kind. Only the holder of the runner's lock

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Decides which call of one kind is attempted next on a node. It has neither threads nor timers,

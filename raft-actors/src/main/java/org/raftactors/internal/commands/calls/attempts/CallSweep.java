@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.core.ClockReport;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.commands.calls.CallKind;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.calls.PendingCall;
@@ -24,6 +20,10 @@ import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
 import org.raftactors.internal.commands.post.Carrier;
+import org.raftactors.internal.core.ClockReport;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.codec.ValueCheck;
 
 /**
  * Hands the committed calls of a partition to the node's runners, for one leadership and one range

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Jobs that wait for a place. The partitions take turns, and so do the keys within a partition. A

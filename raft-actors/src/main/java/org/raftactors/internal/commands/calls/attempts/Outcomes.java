@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.raftactors.KeyRange;
-import org.raftactors.core.post.Letter;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.post.Letter;
 
 /**
  * Takes the outcomes of one leader's calls to the present owners of their keys, in batches.

@@ -6,16 +6,16 @@ import java.util.Collections;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
-import org.raftactors.BatchResults;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Unknown;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 class ProposalAnswersTest {
 

@@ -8,19 +8,19 @@ import java.util.Collections;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
-import org.raftactors.BatchResults;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /** Every client gets one answer: from the host, or, for what the host left, from the shell. */
 class UnansweredRequestsTest {

@@ -8,20 +8,20 @@ import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.raftactors.BatchResults;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
-import org.raftactors.core.TransferOutcome;
-import org.raftactors.core.log.Payload;
+import org.raftactors.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.TestPartition;
 import org.raftactors.internal.actor.TestSystem;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 /** Commands that the replicas could not apply do not enter the log. */
 class CommandCheckTest {

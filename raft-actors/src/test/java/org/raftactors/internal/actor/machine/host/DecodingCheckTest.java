@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
 import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.core.hosted.Command;
 import org.raftactors.internal.actor.machine.DecodingPace;
 import org.raftactors.internal.commands.post.StoredCommands;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 /** Runs in virtual time, which passes with the timers and with each decoded command. */
 class DecodingCheckTest {

@@ -15,22 +15,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.StorageFailure;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Outcome;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /** Failures, and request ids in rows. A result is the number of the commands that took effect. */
 class EvaluationTest {
@@ -55,7 +55,7 @@ class EvaluationTest {
 
   private static Payload once(long id, Body body, Id owner, boolean renews) {
     return Payload.of(
-        Envelope.encode(new HostedEntry.Once(5, new Id(0, id), 7, DAY, body), owner, renews));
+        Envelope.encode(new ExactlyOnceEntry.Once(5, new Id(0, id), 7, DAY, body), owner, renews));
   }
 
   private static Payload once(long id, Body body) {
@@ -78,7 +78,7 @@ class EvaluationTest {
 
   @Test
   void retry_getsTheFirstAnswer_inItsRoundAndLater() {
-    Payload reused = Payload.of(new HostedEntry.Once(5, new Id(0, 1), 8, DAY, ADD).encode());
+    Payload reused = Payload.of(new ExactlyOnceEntry.Once(5, new Id(0, 1), 8, DAY, ADD).encode());
 
     assertThat(round(once(1, ADD), once(1, ADD), once(2, ADD))).containsExactly("1", "1", "2");
     assertThat(round(once(1, ADD), once(2, Body.NONE), once(3, Body.NONE), reused))
@@ -240,9 +240,9 @@ class EvaluationTest {
   @Test
   void requestThatIsTurnedAway_voidsAllLaterVerdictsOfItsRound() {
     Id ticket = new Id(1, 1);
-    round(Payload.of(new HostedEntry.Prepare(0, ticket, 1, 1, ADD).encode()));
-    Payload commit = Payload.of(new HostedEntry.Decide(0, ticket, true, ADD).encode());
-    Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
+    round(Payload.of(new ExactlyOnceEntry.Prepare(0, ticket, 1, 1, ADD).encode()));
+    Payload commit = Payload.of(new ExactlyOnceEntry.Decide(0, ticket, true, ADD).encode());
+    Payload plain = Payload.of(new ExactlyOnceEntry.Plain(0, ADD).encode());
     List<Payload> records =
         replica.evaluate(
             List.of(commit, once(1, ADD), once(1, ADD), once(2, body("throw")), plain));
@@ -257,7 +257,7 @@ class EvaluationTest {
   @Test
   void round_endsEarly_whenCommandsAreSlow() {
     replica.nanosOfACommand = 8_000_000;
-    Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
+    Payload plain = Payload.of(new ExactlyOnceEntry.Plain(0, ADD).encode());
 
     assertThat(replica.evaluate(Collections.nCopies(10, plain))).hasSize(3);
   }
@@ -270,7 +270,7 @@ class EvaluationTest {
     replica.nanos = 1_000_000_000;
     replica.evaluatedAt = previousEndMillis * 1_000_000;
     replica.admittedAt = admittedMillis * 1_000_000;
-    Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
+    Payload plain = Payload.of(new ExactlyOnceEntry.Plain(0, ADD).encode());
 
     assertThat(replica.evaluate(Collections.nCopies(100, plain))).hasSize(evaluated);
   }
@@ -341,12 +341,13 @@ class EvaluationTest {
   }
 
   private static Payload packet(Packet.Kind kind, Letter... letters) {
-    return Payload.of(new HostedEntry.Plain(0, Body.carrying(kind, List.of(letters))).encode());
+    return Payload.of(
+        new ExactlyOnceEntry.Plain(0, Body.carrying(kind, List.of(letters))).encode());
   }
 
   private byte[] deliver(Letter... letters) {
     Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letters));
-    Payload request = Payload.of(new HostedEntry.Plain(0, body).encode());
+    Payload request = Payload.of(new ExactlyOnceEntry.Plain(0, body).encode());
     Outcome outcome =
         Objects.requireNonNull(replica.apply(replica.evaluate(List.of(request)).get(0)).outcome());
     return Objects.requireNonNull(outcome.result());

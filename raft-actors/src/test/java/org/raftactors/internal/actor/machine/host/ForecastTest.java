@@ -11,18 +11,18 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
-import org.raftactors.core.hosted.Skipped;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.LaneId;
+import org.raftactors.internal.core.once.Skipped;
 
 /** Random rounds of all kinds of requests meet the real table. */
 @Tag("long")
@@ -52,10 +52,11 @@ class ForecastTest {
 
   @Test
   void table_admitsEachRequestThatWasRun_whenItsIdsAreAtTheirBound() {
-    for (int i = 0; i < HostedTable.MAX_IDS - 3; i++) {
+    for (int i = 0; i < ExactlyOnceTable.MAX_IDS - 3; i++) {
       Payload filler =
           Payload.of(
-              new HostedEntry.Once(9, new Id(9, i), 0, HostedEntry.MAX_DURATION_MILLIS, body("add"))
+              new ExactlyOnceEntry.Once(
+                      9, new Id(9, i), 0, ExactlyOnceEntry.MAX_DURATION_MILLIS, body("add"))
                   .encode());
       replica.state().replay(new LogEntry(1, 1, 0, EntryKind.HOSTED, filler), null);
     }
@@ -79,9 +80,9 @@ class ForecastTest {
       replica.records = random.nextInt(3) > 0;
       List<Payload> requests = new ArrayList<>();
       for (int left = 1 + random.nextInt(14); left > 0; left--) {
-        HostedEntry request = request(replica.log.size() + requests.size() + 1);
+        ExactlyOnceEntry request = request(replica.log.size() + requests.size() + 1);
         Id owner = Envelope.canBeOwned(request) ? new Id(0, random.nextInt(3)) : Envelope.NO_OWNER;
-        boolean renews = request instanceof HostedEntry.Once && random.nextBoolean();
+        boolean renews = request instanceof ExactlyOnceEntry.Once && random.nextBoolean();
         requests.add(
             Payload.of(
                 random.nextInt(20) == 0
@@ -94,36 +95,38 @@ class ForecastTest {
     }
   }
 
-  private HostedEntry request(long index) {
+  private ExactlyOnceEntry request(long index) {
     Id id = new Id(0, random.nextInt(3));
     Id other = new Id(0, random.nextInt(20));
     long ttl = 1000L << random.nextInt(6);
     Body commands =
         body(List.of("throw", "foreign", "add", "add", "add", "add", "add").get(random.nextInt(7)));
     Body body = random.nextInt(8) == 0 ? Body.NONE : commands;
-    List<HostedEntry.Fire> due = replica.state().due(replica.millis + 1000, 9, 999);
+    List<ExactlyOnceEntry.Fire> due = replica.state().due(replica.millis + 1000, 9, 999);
     return switch (random.nextInt(16)) {
-      case 0, 1, 2 -> new HostedEntry.Once(0, other, random.nextInt(2), ttl, body);
+      case 0, 1, 2 -> new ExactlyOnceEntry.Once(0, other, random.nextInt(2), ttl, body);
       case 3 ->
-          random.nextInt(3) > 0 ? open(index, ttl) : new HostedEntry.Close(new LaneId(1, lane));
-      case 4 -> new HostedEntry.Prepare(0, id, ttl, 1000, body);
-      case 5, 6 -> new HostedEntry.Decide(0, id, random.nextInt(4) > 0, body);
-      case 7 -> new HostedEntry.SetTimer(0, id, other, 1000, 0, ttl / 4, commands);
-      case 8 -> new HostedEntry.CancelTimer(0, id, other, 1000);
+          random.nextInt(3) > 0
+              ? open(index, ttl)
+              : new ExactlyOnceEntry.Close(new LaneId(1, lane));
+      case 4 -> new ExactlyOnceEntry.Prepare(0, id, ttl, 1000, body);
+      case 5, 6 -> new ExactlyOnceEntry.Decide(0, id, random.nextInt(4) > 0, body);
+      case 7 -> new ExactlyOnceEntry.SetTimer(0, id, other, 1000, 0, ttl / 4, commands);
+      case 8 -> new ExactlyOnceEntry.CancelTimer(0, id, other, 1000);
       case 9, 10 ->
-          due.isEmpty() ? new HostedEntry.Plain(0, body) : due.get(random.nextInt(due.size()));
+          due.isEmpty() ? new ExactlyOnceEntry.Plain(0, body) : due.get(random.nextInt(due.size()));
       default -> {
         number = Math.max(1, number + random.nextInt(4) - 1);
-        yield new HostedEntry.Numbered(
+        yield new ExactlyOnceEntry.Numbered(
             0, new LaneId(1, lane), number, random.nextLong(number), random.nextLong(number), body);
       }
     };
   }
 
-  private HostedEntry open(long index, long ttl) {
+  private ExactlyOnceEntry open(long index, long ttl) {
     lane = index;
     number = 1;
-    return new HostedEntry.Open(ttl);
+    return new ExactlyOnceEntry.Open(ttl);
   }
 
   private static Body body(String command) {
@@ -132,8 +135,8 @@ class ForecastTest {
 
   /** Makes the table again as a start does whose rows are at the end of the log. */
   private void assertReplayAgrees() {
-    HostedState live = replica.state();
-    HostedState again = HostedState.empty(RecordingReplica.PARTITION, 1 << 20, 0);
+    ExactlyOnceState live = replica.state();
+    ExactlyOnceState again = ExactlyOnceState.empty(RecordingReplica.PARTITION, 1 << 20, 0);
     again.adopt(live.toStore(replica.log.get(replica.log.size() - 1), OptionalLong.empty()));
     assertThat(again.knowsRefusalsAfter(0)).isTrue();
     replica.log.forEach(entry -> again.replay(entry, null));

@@ -3,7 +3,7 @@ package org.raftactors.internal.actor.machine.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 
 class HostPostTest {
 

@@ -28,17 +28,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.Round;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.WriteMark;
 import org.raftactors.internal.actor.Ledger;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -47,12 +37,22 @@ import org.raftactors.internal.actor.machine.Tenancies;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.snapshot.SnapshotPostponed;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.WriteMark;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotPostponed;
-import org.raftactors.snapshot.SnapshotTaker;
 
 /** What a leader's host holds back while its state may be wrong. Its replay ends at entry 2. */
 class HostReplayTest {
@@ -215,7 +215,8 @@ class HostReplayTest {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
                     case "isCounted" -> true;
                     case "timetable" -> new NothingScheduled();
-                    case "stored" -> new StoredTimers(HostedState.empty(new PartitionId(1), 0, 0));
+                    case "stored" ->
+                        new StoredTimers(ExactlyOnceState.empty(new PartitionId(1), 0, 0));
                     case "records" -> recorder.records();
                     case "forwarded" -> List.of();
                     case "scan" -> {

@@ -41,18 +41,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
-import org.raftactors.core.ApplyBatch;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.DurableState;
-import org.raftactors.core.write.HardState;
-import org.raftactors.core.write.WriteMark;
-import org.raftactors.core.write.Written;
 import org.raftactors.internal.actor.Ledger;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -63,13 +52,24 @@ import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
+import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.ApplyBatch;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.core.write.HardState;
+import org.raftactors.internal.core.write.WriteMark;
+import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotEvent;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotTaker;
-import org.raftactors.snapshot.Snapshots;
 
 /** Snapshots at the host of a state machine: taken, received, and restored at a start. */
 class HostSnapshotsTest {
@@ -490,8 +490,8 @@ class HostSnapshotsTest {
             };
     DurableState state = durable(twenty.header().base(), 30);
     assertThat(start(kept, state).position().index()).isEqualTo(25);
-    assertThat(outcome(blueprint(kept), state).hostedIndex())
-        .as("a log without hosted entries is not read back")
+    assertThat(outcome(blueprint(kept), state).exactlyOnceIndex())
+        .as("a log without exactly-once entries is not read back")
         .isEqualTo(25);
     assertThat(outcome(blueprint(kept), state).timestampMillis())
         .as("its clock does not go back behind the snapshot that it began with")

@@ -8,16 +8,16 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.snapshot.SnapshotPolicy;
-import org.raftactors.snapshot.SnapshotTaker;
+import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Configuration;
 
 /** The answer to the taker's timer, for a state whose newest snapshot has 10,000 bytes. */
 class PeriodicSnapshotTest {

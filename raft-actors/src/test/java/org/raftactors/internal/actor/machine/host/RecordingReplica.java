@@ -22,20 +22,11 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.core.Round;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.IdRows;
-import org.raftactors.core.write.DurableState;
 import org.raftactors.internal.actor.Ledger;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -47,18 +38,27 @@ import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.ChangedKeys;
 import org.raftactors.internal.actor.machine.applying.CommandCalls;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
-import org.raftactors.internal.actor.machine.applying.HostedApplier;
+import org.raftactors.internal.actor.machine.applying.ExactlyOnceApplier;
 import org.raftactors.internal.actor.machine.applying.Undecodable;
 import org.raftactors.internal.actor.machine.evaluating.Evaluation;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.apply.Applied;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.RunningCommand;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.Round;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.post.IdRows;
+import org.raftactors.internal.core.write.DurableState;
+import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -122,7 +122,7 @@ final class RecordingReplica implements Recorder {
                   });
   private final Ledger bare = new Ledger();
   private final CommandCalls<String, String> calls;
-  private final HostedApplier<String, String> applier;
+  private final ExactlyOnceApplier<String, String> applier;
 
   RecordingReplica(ActorSystem<?> system) {
     var blueprint =
@@ -144,7 +144,7 @@ final class RecordingReplica implements Recorder {
         new CommandCalls<>(
             blueprint, progress, new ChangedKeys<>(blueprint.codecs(), false), system);
     applier =
-        new HostedApplier<>(
+        new ExactlyOnceApplier<>(
             start,
             calls,
             new HostAnswers<>(blueprint, start.traits(), system, progress),
@@ -169,7 +169,7 @@ final class RecordingReplica implements Recorder {
     }
   }
 
-  HostedState state() {
+  ExactlyOnceState state() {
     return applier.state();
   }
 

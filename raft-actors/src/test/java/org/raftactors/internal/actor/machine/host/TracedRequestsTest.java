@@ -14,19 +14,19 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.raftactors.ProposeHosted;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Trace;
-import org.raftactors.internal.actor.machine.answering.HostedRequest;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
 
@@ -94,8 +94,8 @@ class TracedRequestsTest {
   @Test
   void message_hasItsTracesBehindItsUnchangedBytesAndSurvivesTheirDamage() {
     Letter letter = Letter.none("a", "b").followedBy(1, new byte[] {7});
-    ProposeHosted plain = delivery(letter, letter, letter);
-    ProposeHosted traced = delivery(letter.traced(TRACE), letter, letter.traced(OTHER));
+    ProposeExactlyOnce plain = delivery(letter, letter, letter);
+    ProposeExactlyOnce traced = delivery(letter.traced(TRACE), letter, letter.traced(OTHER));
     var serialization = SerializationExtension.get(KIT.system());
     var serializer = serialization.findSerializerFor(plain);
     String manifest = Serializers.manifestFor(serializer, plain);
@@ -103,22 +103,23 @@ class TracedRequestsTest {
 
     assertThat(bytes).startsWith(serialization.serialize(plain).get());
     var read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
-    Traces traces = TracedPayloads.tracesOf(((ProposeHosted) read).requests(), 0);
+    Traces traces = TracedPayloads.tracesOf(((ProposeExactlyOnce) read).requests(), 0);
     assertThat(IntStream.range(0, 3).mapToObj(traces::at)).containsExactly(TRACE, null, OTHER);
 
     bytes[bytes.length - 10]++;
     read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
-    assertThat(TracedPayloads.bytesOfTraces(((ProposeHosted) read).requests())).isZero();
+    assertThat(TracedPayloads.bytesOfTraces(((ProposeExactlyOnce) read).requests())).isZero();
   }
 
-  private static ProposeHosted delivery(Letter... letters) {
-    return message(new HostedEntry.Plain(0, Body.carrying(Packet.Kind.DELIVER, List.of(letters))));
+  private static ProposeExactlyOnce delivery(Letter... letters) {
+    return message(
+        new ExactlyOnceEntry.Plain(0, Body.carrying(Packet.Kind.DELIVER, List.of(letters))));
   }
 
-  private static ProposeHosted message(HostedEntry entry) {
+  private static ProposeExactlyOnce message(ExactlyOnceEntry entry) {
     List<Payload> requests =
         TracedPayloads.of(List.of(Payload.of(entry.encode())), only -> Traces.of(entry.body()));
-    return new ProposeHosted(1, requests, KIT.system().deadLetters());
+    return new ProposeExactlyOnce(1, requests, KIT.system().deadLetters());
   }
 
   private static byte[] sending(Changes changes, @Nullable Trace trace) {
@@ -135,8 +136,9 @@ class TracedRequestsTest {
 
   private static byte[] logged(RecordingReplica leader, String command, @Nullable Trace trace) {
     Body body = Body.of(Command.of(TEXT.encode(command)).traced(trace));
-    ProposeHosted message = message(new HostedEntry.Once(0, new Id(1, 2), 3, 60_000, body));
-    leader.waiter = new HostedRequest(message, 0, null);
+    ProposeExactlyOnce message =
+        message(new ExactlyOnceEntry.Once(0, new Id(1, 2), 3, 60_000, body));
+    leader.waiter = new ExactlyOnceRequest(message, 0, null);
     return leader.evaluate(message.requests()).get(0).toArray();
   }
 }

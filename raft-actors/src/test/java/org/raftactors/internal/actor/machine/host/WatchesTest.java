@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.WatchAnswer;
-import org.raftactors.core.post.WatchRequest;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.WatchAnswer;
+import org.raftactors.internal.core.post.WatchRequest;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /** The watches of one replica, whose requests and answers pass through their format. */

@@ -6,20 +6,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.raftactors.ResultStore;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.hosted.LaneId;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.Payload;
-import org.raftactors.internal.actor.HostedClient;
+import org.raftactors.internal.actor.ExactlyOnceClient;
+import org.raftactors.internal.commands.recording.ResultStore;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.LaneId;
 
 /** The store holds what the heap holds, and nothing else. */
 class StoredResultsTest {
 
-  private final HostedTable table = new HostedTable(1, 2_500);
+  private final ExactlyOnceTable table = new ExactlyOnceTable(1, 2_500);
   private final Map<Long, byte[]> stored = new TreeMap<>();
   private long index;
   private long endedAt;
@@ -47,14 +47,14 @@ class StoredResultsTest {
         }
       };
 
-  private void apply(HostedEntry entry) {
+  private void apply(ExactlyOnceEntry entry) {
     table.apply(
         new LogEntry(++index, 1, 0, EntryKind.HOSTED, Payload.of(entry.encode())),
         hosted -> new byte[1_000]);
   }
 
   private void applyWithId() {
-    apply(new HostedEntry.Once(0, new Id(0, index), 0, 100, HostedClient.body("a")));
+    apply(new ExactlyOnceEntry.Once(0, new Id(0, index), 0, 100, ExactlyOnceClient.body("a")));
   }
 
   private void assertStoredAfterBatch(Long... indexes) {
@@ -81,12 +81,12 @@ class StoredResultsTest {
   @Test
   void resultsOfASession_leaveTheStore_onceTheClientHasThem() {
     LaneId lane = new LaneId(1, 1);
-    apply(new HostedEntry.Open(100));
-    apply(new HostedEntry.Numbered(0, lane, 1, 0, 0, HostedClient.body("a")));
+    apply(new ExactlyOnceEntry.Open(100));
+    apply(new ExactlyOnceEntry.Numbered(0, lane, 1, 0, 0, ExactlyOnceClient.body("a")));
     assertStoredAfterBatch(2L);
-    apply(new HostedEntry.Numbered(0, lane, 2, 1, 1, HostedClient.body("b")));
+    apply(new ExactlyOnceEntry.Numbered(0, lane, 2, 1, 1, ExactlyOnceClient.body("b")));
     assertStoredAfterBatch(3L);
-    apply(new HostedEntry.Close(lane));
+    apply(new ExactlyOnceEntry.Close(lane));
     assertStoredAfterBatch();
   }
 

@@ -21,12 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
-import org.raftactors.codec.ValueCheck;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.calls.CallKind;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.calls.PendingCall;
@@ -34,6 +29,11 @@ import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * A partition whose calls are in a map. Its lock stands for the state machine's thread. Requests

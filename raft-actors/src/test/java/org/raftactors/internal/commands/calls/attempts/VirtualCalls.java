@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import org.raftactors.testkit.actors.EventQueue;
+import org.raftactors.testkit.internal.actors.EventQueue;
 
 /**
  * Virtual time, in which everything runs on the test's thread. A handler blocks by letting time

@@ -23,7 +23,7 @@ import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.LoadEventQuery;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.streams.EventQueries;
+import org.raftactors.journal.internal.streams.EventQueries;
 
 /**
  * The read journal of the replicated journal, for Java. Get it from {@code PersistenceQuery} with

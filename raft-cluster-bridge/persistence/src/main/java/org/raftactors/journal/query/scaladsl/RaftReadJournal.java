@@ -19,7 +19,7 @@ import org.apache.pekko.persistence.query.typed.scaladsl.EventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.LoadEventQuery;
 import org.apache.pekko.stream.scaladsl.Source;
 import org.raftactors.journal.RaftPersistence;
-import org.raftactors.journal.plugin.Outcomes;
+import org.raftactors.journal.internal.writing.Outcomes;
 import scala.Option;
 import scala.collection.immutable.Range;
 import scala.collection.immutable.Seq;

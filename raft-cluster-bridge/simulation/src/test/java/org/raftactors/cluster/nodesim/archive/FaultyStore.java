@@ -16,7 +16,7 @@ import org.raftactors.cluster.internal.operations.archive.MemoryStore;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * A bucket that tears, delays, refuses and loses objects. Nodes reach it through {@link #from}, and

@@ -16,10 +16,10 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Change;
 import org.raftactors.cluster.nodesim.store.Stored;
-import org.raftactors.codec.StoredFormats;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.support.codec.StoredFormats;
 
 /**
  * The real times of all writes. A write reaches a disk only after it has begun, and it is applied

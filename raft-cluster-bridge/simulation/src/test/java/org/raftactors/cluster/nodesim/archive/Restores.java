@@ -24,8 +24,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.operations.archive.LogArchive;
 import org.raftactors.cluster.internal.operations.archive.Verification;
@@ -45,17 +43,19 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.nodesim.state.OpenBatches;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.core.hosted.HostedTable;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.internal.commands.apply.AppliedDigest;
-import org.raftactors.internal.commands.apply.HostedState;
+import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.apply.WriteDigest;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupSnapshots;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.once.ExactlyOnceTable;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /** Runs the commands {@code status}, {@code restore} and {@code check}, and judges the results. */
 final class Restores {
@@ -323,7 +323,7 @@ final class Restores {
         fileOf(backup),
         snapshot -> {
           SnapshotHeader header = snapshot.header();
-          HostedState state = snapshot.hostedState(Long.MAX_VALUE);
+          ExactlyOnceState state = snapshot.exactlyOnceState(Long.MAX_VALUE);
           List<String> ids = new ArrayList<>();
           tableOf(state)
               .image()
@@ -341,13 +341,13 @@ final class Restores {
     return all;
   }
 
-  private static HostedTable tableOf(HostedState state) {
+  private static ExactlyOnceTable tableOf(ExactlyOnceState state) {
     try {
-      Field table = HostedState.class.getDeclaredField("table");
+      Field table = ExactlyOnceState.class.getDeclaredField("table");
       table.setAccessible(true);
-      return (HostedTable) table.get(state);
+      return (ExactlyOnceTable) table.get(state);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("HostedState has no field for its table", e);
+      throw new IllegalStateException("ExactlyOnceState has no field for its table", e);
     }
   }
 

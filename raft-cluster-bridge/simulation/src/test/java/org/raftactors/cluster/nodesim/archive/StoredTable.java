@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.ConfigurationFormat;
-import org.raftactors.core.membership.Fence;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.internal.commands.archive.Page;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.Span;
 
 /**
  * The complete table of a segment. It is read by the layout in the comment of {@code Segment},

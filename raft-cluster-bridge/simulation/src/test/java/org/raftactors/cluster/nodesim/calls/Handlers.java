@@ -15,7 +15,7 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.state.Calls;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * The handlers of one process. They judge that its node keeps to the places of a kind, runs no call

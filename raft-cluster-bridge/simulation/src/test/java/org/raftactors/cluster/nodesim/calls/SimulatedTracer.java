@@ -4,7 +4,7 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.tracing.Tracer;
 import org.raftactors.internal.support.tracing.Tracing;
 

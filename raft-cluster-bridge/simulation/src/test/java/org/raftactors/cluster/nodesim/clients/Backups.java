@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /**
  * Takes backups, and judges them. A node may give a backup up. A finished backup must be undamaged,

@@ -14,7 +14,7 @@ import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.Switch;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /** Sends a command with a flaw amid a surge of payments. The flaw is fixed when the step ends. */
 public record BadCommand(Flaw.Kind kind, Flaw.Route route) implements Action {

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.calls.ProviderFault;
 import org.raftactors.cluster.nodesim.calls.Retries;
@@ -18,8 +19,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.money.Order;
-import org.raftactors.core.Role;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Lets one or three keys of a healed cluster make many calls that hang or fail. It judges that the

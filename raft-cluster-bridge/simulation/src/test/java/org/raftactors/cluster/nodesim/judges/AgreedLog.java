@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.write.Written;
 
 /**
  * The configurations in the durable logs of one partition. A configuration is <em>agreed</em> once

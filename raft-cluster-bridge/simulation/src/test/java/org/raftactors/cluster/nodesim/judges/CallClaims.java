@@ -1,7 +1,7 @@
 package org.raftactors.cluster.nodesim.judges;
 
 import java.util.List;
-import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.losses.Clusters;

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -32,8 +32,8 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 
 /**
  * Compares the findings of one node with the real state of the machines, disks and network. Each

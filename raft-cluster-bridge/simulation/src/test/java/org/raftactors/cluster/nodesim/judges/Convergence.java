@@ -15,7 +15,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Judges that a healed cluster comes to rest. All nodes then agree on the partitions, no plan is

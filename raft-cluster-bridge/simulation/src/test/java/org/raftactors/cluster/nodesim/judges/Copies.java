@@ -9,7 +9,7 @@ import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Judges by the logs on the disks that no partition gets fewer voters than the operator has

@@ -13,7 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -22,12 +21,13 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Batch;
 import org.raftactors.cluster.nodesim.store.Stored;
-import org.raftactors.codec.StoredFormats;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.write.Written;
-import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.support.codec.StoredFormats;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -118,7 +118,7 @@ final class HeldLog {
     if (index > log.snapshotIndex) {
       log.snapshotIndex = index;
       log.snapshotGeneration = snapshot.header().base().configuration().fence().generation();
-      log.snapshotRange = snapshot.hostedState(0).range().map(KeyRange::of).orElse(null);
+      log.snapshotRange = snapshot.exactlyOnceState(0).range().map(KeyRange::of).orElse(null);
       log.values.clear();
       log.values.putAll(Ledger.read(ForeignSnapshot.open(file, bytes).state()));
     }

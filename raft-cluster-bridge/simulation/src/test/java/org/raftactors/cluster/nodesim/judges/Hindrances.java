@@ -17,8 +17,8 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * The states of a disk in which a running voter may fail to help its partition. Each state is a

@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.judges;
 import java.time.Duration;
 import java.util.List;
 import org.raftactors.PartitionId;
+import org.raftactors.Role;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.internal.client.StatusQuestion;
@@ -11,7 +12,6 @@ import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.core.Role;
 
 /**
  * The leaders that a plan depends on, as their own replicas report them. monitoring.md, "When the

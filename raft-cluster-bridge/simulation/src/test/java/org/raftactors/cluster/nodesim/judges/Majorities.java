@@ -24,7 +24,7 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Tells which machines can work together at one moment, and for which partitions they are a

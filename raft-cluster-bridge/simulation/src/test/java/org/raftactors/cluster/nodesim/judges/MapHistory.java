@@ -23,10 +23,10 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.core.write.Written;
 
 /**
  * The maps and the logs of one cluster, with the checks of members and replicas. {@link Reshapes}

@@ -15,9 +15,9 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Batch;
 import org.raftactors.cluster.nodesim.store.Change;
 import org.raftactors.cluster.nodesim.store.Stored;
-import org.raftactors.codec.StoredFormats;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.support.codec.StoredFormats;
 
 /**
  * Judges each cluster map against the map before it and against the logs on the disks. A broken

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
@@ -21,6 +20,9 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.InitialKeys;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition;
+import org.raftactors.cluster.internal.operations.recovery.PlannedPartition.Loss;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -33,13 +35,11 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Redos;
-import org.raftactors.cluster.recovery.PlannedPartition;
-import org.raftactors.cluster.recovery.PlannedPartition.Loss;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.core.reshape.Span;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.internal.core.reshape.Span;
+import org.raftactors.internal.support.util.KeySpace;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /**
  * Judges one recovery. Each key must keep the newest committed write that any survivor holds, and

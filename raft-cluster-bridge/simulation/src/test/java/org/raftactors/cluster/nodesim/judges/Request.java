@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
@@ -17,6 +16,7 @@ import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * What a call of the operator means for the cluster map.

@@ -19,11 +19,11 @@ import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.write.Written;
-import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.write.Written;
 
 /** The checks of ranges, splits and merges in one cluster. architecture.md explains the rules. */
 record Reshapes(Site site, String cluster, MapHistory history) {

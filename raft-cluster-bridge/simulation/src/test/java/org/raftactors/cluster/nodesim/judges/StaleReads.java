@@ -14,10 +14,10 @@ import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.codec.PeerMessage;
-import org.raftactors.core.message.AppendRequest;
-import org.raftactors.core.message.Heartbeat;
-import org.raftactors.core.message.SleepRequest;
+import org.raftactors.internal.core.message.AppendRequest;
+import org.raftactors.internal.core.message.Heartbeat;
+import org.raftactors.internal.core.message.SleepRequest;
+import org.raftactors.internal.support.codec.PeerMessage;
 
 /**
  * Judges that a stale read has each write that was applied more than its bound before the read

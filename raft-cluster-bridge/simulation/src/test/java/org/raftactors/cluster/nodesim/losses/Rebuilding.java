@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
 import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.clients.Clients;
@@ -16,7 +17,6 @@ import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.cluster.recovery.RecoveryPlan;
 
 /** Replaces the current cluster by a cluster that is recovered from disks, or else restored. */
 final class Rebuilding {

@@ -24,7 +24,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.nodesim.clients.BadCommand;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * The application that is installed on one machine, with the defect that a fault has given it. It

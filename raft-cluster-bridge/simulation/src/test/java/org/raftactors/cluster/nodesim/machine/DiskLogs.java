@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.store.Change;
 import org.raftactors.cluster.nodesim.store.Stored;
-import org.raftactors.codec.StoredFormats;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.write.Written;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.write.Written;
+import org.raftactors.internal.support.codec.StoredFormats;
 
 /**
  * The members of each partition, according to the logs that have become durable on the simulated

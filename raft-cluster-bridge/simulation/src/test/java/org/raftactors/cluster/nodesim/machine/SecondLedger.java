@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.raftactors.ApplyContext;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * The named application that some schedules run beside the main application. It is a {@link Ledger}

@@ -13,7 +13,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /** Gives the main application of a schedule a {@link Mailroom}. */
 public final class WithOutbox {

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.raftactors.ApplyContext;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.core.post.Letter;
+import org.raftactors.internal.core.post.Letter;
 
 /**
  * Judges the messages from one account to another in one cluster. Each message must arrive once and

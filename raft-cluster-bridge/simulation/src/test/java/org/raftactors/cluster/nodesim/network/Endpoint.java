@@ -31,8 +31,8 @@ import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.Remoting;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.internal.commands.stream.FollowLog;
+import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.process.RemotingSockets;
 
 /**

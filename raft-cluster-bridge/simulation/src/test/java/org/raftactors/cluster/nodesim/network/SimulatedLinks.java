@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.codec.ClientFrame;
-import org.raftactors.codec.LinkAddress;
-import org.raftactors.codec.PeerFrames;
-import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.network.remoting.Congestion;
+import org.raftactors.internal.support.codec.ClientFrame;
+import org.raftactors.internal.support.codec.LinkAddress;
+import org.raftactors.internal.support.codec.PeerFrames;
+import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
 
@@ -48,7 +48,7 @@ public final class SimulatedLinks implements ReplicaLinks {
   public static final String CLIENT_FRAMES = "client link: ";
 
   private static final Map<String, String> KINDS =
-      Map.of("b", "write", "h", "hosted write", "r", "read");
+      Map.of("b", "write", "h", "exactly-once write", "r", "read");
 
   /** The least value of {@code max-pending-bytes}, beyond which a real link would drop frames. */
   private static final long MOST_CLIENT_BYTES = 1 << 20;

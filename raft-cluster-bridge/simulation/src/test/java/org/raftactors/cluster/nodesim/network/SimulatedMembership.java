@@ -26,9 +26,9 @@ import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.util.Version;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.internal.support.formation.Membership;
+import org.raftactors.cluster.internal.support.pekko.MissedHeartbeats;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
-import org.raftactors.cluster.pekko.MissedHeartbeats;
 import scala.collection.immutable.Set$;
 
 /**

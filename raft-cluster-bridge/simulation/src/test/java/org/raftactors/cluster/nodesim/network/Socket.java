@@ -8,7 +8,7 @@ import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.internal.support.process.RemotingSockets;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.testkit.actors.EventLoop;
+import org.raftactors.testkit.internal.actors.EventLoop;
 
 /**
  * The model of TCP below one {@link Connection}, with the defaults of Linux. It only decides when

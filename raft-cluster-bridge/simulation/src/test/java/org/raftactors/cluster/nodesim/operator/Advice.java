@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.internal.runtime.explain.Finding;
 
 /**
  * Reads a finding as a person does. It uses only the words of the text and of the remedy, so a

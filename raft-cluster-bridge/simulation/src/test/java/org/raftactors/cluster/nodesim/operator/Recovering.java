@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryPlan;
+import org.raftactors.cluster.internal.operations.recovery.RecoveryRefusedException;
+import org.raftactors.cluster.internal.operations.recovery.SurvivorReport;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.recovery.ClusterRecovery;
-import org.raftactors.cluster.recovery.RecoveryPlan;
-import org.raftactors.cluster.recovery.RecoveryRefusedException;
-import org.raftactors.cluster.recovery.SurvivorReport;
 
 /** The operator's steps of restore.md, on machines whose nodes are stopped. */
 public final class Recovering {

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
@@ -15,6 +14,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.internal.commands.backup.BackupArchive;
 
 /** The operator's steps of restore.md, on new machines whose nodes have never been started. */
 public final class Restoring {

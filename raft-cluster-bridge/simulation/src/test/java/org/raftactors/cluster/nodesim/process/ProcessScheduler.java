@@ -9,7 +9,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.event.LoggingAdapter;
-import org.raftactors.testkit.actors.LaneExecutor;
+import org.raftactors.testkit.internal.actors.LaneExecutor;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 

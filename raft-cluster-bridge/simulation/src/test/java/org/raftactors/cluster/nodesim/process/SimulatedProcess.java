@@ -20,8 +20,8 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.testkit.actors.EventLoop;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.EventLoop;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * One run of a JVM on a simulated machine. Its tasks and timers wait in the event loop of the

@@ -12,10 +12,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.step.StepBound;
-import org.raftactors.testkit.actors.EventLoop;
-import org.raftactors.testkit.actors.Randoms;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.testkit.internal.actors.EventLoop;
+import org.raftactors.testkit.internal.actors.Randoms;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * The time, the randomness and the trace of one run. Everything in a run happens on the thread that

@@ -19,7 +19,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Draws the schedules whose loads are several times as large as the bounds on memory. The heap and

@@ -37,7 +37,7 @@ final class Layout {
           "org.raftactors.journal.nodesim.",
           "org.raftactors.journal.testing.",
           "org.raftactors.testkit.",
-          "org.raftactors.state.storage.Memory",
+          "org.raftactors.state.internal.storage.Memory",
           "org.apache.pekko.serialization.",
           "com.typesafe.config.",
           "com.fasterxml.",

@@ -7,18 +7,18 @@ import java.util.List;
  * are its <em>holders</em>, and of all that they refer to. Shared data counts for the first pool.
  */
 public enum Pool {
-  KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
-  TABLES("org.raftactors.core.hosted.HostedTable"),
+  KEPT_RESULTS("org.raftactors.internal.core.once.KeptResults"),
+  TABLES("org.raftactors.internal.core.once.ExactlyOnceTable"),
   OPEN_BATCH(
-      "org.raftactors.state.rows.OpenBatch",
+      "org.raftactors.state.internal.rows.OpenBatch",
       "org.raftactors.internal.actor.machine.answering.HostAnswers"),
-  WAITING_ROWS("org.raftactors.state.rows.WaitingRows"),
-  ROW_CACHE("org.raftactors.state.storage.RowCache$Stripe"),
+  WAITING_ROWS("org.raftactors.state.internal.rows.WaitingRows"),
+  ROW_CACHE("org.raftactors.state.internal.storage.RowCache$Stripe"),
   /** This bound applies to each holder by itself. */
   REPLICA("org.raftactors.internal.actor.RunningReplica"),
   CLIENT("org.raftactors.cluster.internal.client."),
   PARTS("org.raftactors.internal.network.remoting.Reassembly"),
-  QUERIES("org.raftactors.journal.reading.", "org.raftactors.journal.streams."),
+  QUERIES("org.raftactors.journal.internal.reading.", "org.raftactors.journal.internal.streams."),
   MAILBOXES("org.apache.pekko.dispatch.Envelope"),
   /** The answers that exceed a frame, and wait to be sent in parts. */
   LARGE_ANSWERS("org.raftactors.internal.network.remoting.LargeMessages$$Lambda"),
@@ -41,7 +41,7 @@ public enum Pool {
   static Pool ofQueued(String kind) {
     return switch (kind) {
       case "Answered" -> QUEUED_ANSWERS_TO_READS;
-      case "Committed", "BatchResults", "HostedResult" -> QUEUED_RESULTS;
+      case "Committed", "BatchResults", "ExactlyOnceResult" -> QUEUED_RESULTS;
       default -> OTHER_QUEUED_MESSAGES;
     };
   }

@@ -29,7 +29,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.resources.Freight.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** The clients of the {@link Freight}: each node, and one process without replicas. */
 public final class Shippers implements HeavyRun.Workload {
@@ -215,8 +215,7 @@ public final class Shippers implements HeavyRun.Workload {
               }
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause != null
-                  && !(cause instanceof UpgradeRequiredException)) {
+              if (cause != null && !(cause instanceof UpgradeRequiredException)) {
                 var unused = world.unexpected(cause);
               }
               return cause == null && done;

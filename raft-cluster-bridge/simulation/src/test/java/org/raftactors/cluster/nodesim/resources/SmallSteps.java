@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.core.step.StepBound;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /** The values of the product's {@link StepBound}s in one run, until its world is closed. */
 public final class SmallSteps {

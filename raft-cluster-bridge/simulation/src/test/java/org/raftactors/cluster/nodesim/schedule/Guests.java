@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Makes the nodes guests in a Pekko cluster that the application forms from seed nodes.

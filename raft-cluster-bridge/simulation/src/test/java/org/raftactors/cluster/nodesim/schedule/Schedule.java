@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * All that is planned for one run. A run has several rounds. Each round is a storm, in which the

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Aims further faults at the triggers that need a call of the operator or a recovery. Other steps

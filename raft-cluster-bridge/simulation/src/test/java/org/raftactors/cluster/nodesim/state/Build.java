@@ -16,13 +16,13 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Rules;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * The application of one process that records. No two builds make the same booking, so the judges

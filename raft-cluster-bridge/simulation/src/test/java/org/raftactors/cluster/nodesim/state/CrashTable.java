@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.nodesim.process.World;
-import org.raftactors.state.storage.Fault;
+import org.raftactors.state.internal.storage.Fault;
 
 /** Counts in which states the replicas of one machine find their rows after a crash or a fault. */
 public final class CrashTable {

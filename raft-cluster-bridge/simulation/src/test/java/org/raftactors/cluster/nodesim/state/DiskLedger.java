@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.raftactors.ApplyContext;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReplicaContext;
@@ -18,12 +17,13 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
-import org.raftactors.state.simulation.SimulatedStore;
+import org.raftactors.state.internal.simulation.SimulatedStore;
 
 /**
  * The {@link Ledger} with its state on disk. Each entry of a key is a row. If it is {@code

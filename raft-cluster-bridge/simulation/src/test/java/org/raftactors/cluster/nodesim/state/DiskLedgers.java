@@ -24,7 +24,7 @@ import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
-import org.raftactors.state.store.UnrecordedRows;
+import org.raftactors.state.internal.store.UnrecordedRows;
 
 /** Makes the state machines of a process with its real {@link StateStore}, and watches them. */
 public record DiskLedgers(

@@ -10,9 +10,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.state.rows.Catalog;
-import org.raftactors.state.storage.Database;
-import org.raftactors.state.storage.MemoryDisk;
+import org.raftactors.state.internal.rows.Catalog;
+import org.raftactors.state.internal.storage.Database;
+import org.raftactors.state.internal.storage.MemoryDisk;
 
 /** Judges that the state stores of a cluster at rest have only the rows of living replicas. */
 public final class LeftRows {

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Draws the format level of a schedule's cluster.

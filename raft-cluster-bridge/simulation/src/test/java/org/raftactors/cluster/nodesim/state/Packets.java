@@ -10,16 +10,16 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Change;
-import org.raftactors.codec.StoredFormats;
-import org.raftactors.core.hosted.Envelope;
-import org.raftactors.core.hosted.Failure;
-import org.raftactors.core.hosted.Recorded;
-import org.raftactors.core.hosted.Verdict;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.recording.Suspension;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.Failure;
+import org.raftactors.internal.core.once.Recorded;
+import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.StoredFormats;
 
 /**
  * Counts rare deliveries and the steps of suspensions when they first reach a disk. It judges

@@ -13,7 +13,7 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.internal.commands.post.IdLifetime;
-import org.raftactors.testkit.actors.Randoms;
+import org.raftactors.testkit.internal.actors.Randoms;
 
 /**
  * Lets the leaders of a schedule record their outcomes, each with its own {@link Build}.

@@ -16,10 +16,10 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * Tells the judges of each recorded command that one state machine applies. No code of the

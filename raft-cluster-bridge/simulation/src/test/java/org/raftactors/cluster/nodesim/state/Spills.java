@@ -12,7 +12,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
-import org.raftactors.testkit.actors.SlicedTask;
+import org.raftactors.testkit.internal.actors.SlicedTask;
 
 /**
  * Treats entries with several commands as if they were huge. Their rows <i>spill</i>, which means

@@ -11,10 +11,10 @@ import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.fixtures.files.SimulatedDisk;
-import org.raftactors.state.storage.Fault;
-import org.raftactors.state.storage.MemoryDisk;
-import org.raftactors.state.storage.MemoryStorage;
-import org.raftactors.state.store.StateSetup;
+import org.raftactors.state.internal.storage.Fault;
+import org.raftactors.state.internal.storage.MemoryDisk;
+import org.raftactors.state.internal.storage.MemoryStorage;
+import org.raftactors.state.internal.store.StateSetup;
 
 /** The state store of a machine, which shares the fate of the machine's other files. */
 public final class StateDisk {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
-import org.raftactors.state.storage.MemoryDisk;
+import org.raftactors.state.internal.storage.MemoryDisk;
 
 /** The faults of the state store. It also follows the crashes and the free space of its machine. */
 public enum StateFault implements Action {

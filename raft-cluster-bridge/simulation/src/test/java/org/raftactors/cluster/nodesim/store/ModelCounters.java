@@ -2,7 +2,7 @@ package org.raftactors.cluster.nodesim.store;
 
 import java.util.List;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
 
 /** The figures of a modelled store, in the time of its process. */

@@ -17,7 +17,7 @@ import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;

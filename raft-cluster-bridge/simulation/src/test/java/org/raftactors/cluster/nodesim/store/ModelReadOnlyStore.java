@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.raftactors.persistence.rocksdb.JournalDamage;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /** The modelled store of a stopped node, opened without changing its directory. */
 final class ModelReadOnlyStore implements ReadOnlyStore {

@@ -12,9 +12,9 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.environment.NodeStores;
 import org.raftactors.cluster.internal.support.environment.StoreCleanup;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 
 /**
  * The stores that one process has opened, with their locks. Pass this to {@link

@@ -8,8 +8,8 @@ import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.cluster.nodesim.store.StoreUser.OK;
 import static org.raftactors.cluster.nodesim.store.StoreUser.hinted;
 import static org.raftactors.fixtures.Await.done;
-import static org.raftactors.persistence.rocksdb.RocksDbWriteHints.MARKED;
-import static org.raftactors.persistence.rocksdb.RocksDbWriteHints.RESERVED;
+import static org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints.MARKED;
+import static org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints.RESERVED;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,12 +23,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
 import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
 
 /** The faults that only the model has, and what judges see of them. */
 class StoreDeviceTest {

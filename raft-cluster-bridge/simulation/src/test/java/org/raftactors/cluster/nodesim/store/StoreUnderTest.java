@@ -13,7 +13,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.internal.RealStoreFaults;
 import org.raftactors.persistence.rocksdb.internal.StuckDisk;
 

@@ -5,7 +5,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 import scala.Option;
 
 /**

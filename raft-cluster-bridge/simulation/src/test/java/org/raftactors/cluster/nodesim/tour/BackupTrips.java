@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** The excursion that checks the backups that the nodes take by themselves. */
 final class BackupTrips {

@@ -21,18 +21,18 @@ import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Token;
 import org.raftactors.cluster.ClusterChange;
-import org.raftactors.cluster.ClusterData;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
-import org.raftactors.cluster.PartitionEvent;
-import org.raftactors.cluster.Placement;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.internal.operations.partitions.ClusterData;
+import org.raftactors.cluster.internal.operations.partitions.PartitionEvent;
+import org.raftactors.cluster.internal.operations.partitions.Placement;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -41,7 +41,7 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * The operator's changes that the schedules lack, and the ways to follow a change. A settled

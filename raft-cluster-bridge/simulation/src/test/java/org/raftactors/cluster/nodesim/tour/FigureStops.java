@@ -17,14 +17,14 @@ import org.raftactors.ReadLevel;
 import org.raftactors.Token;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.ClusterReadiness;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.NodeProgress;
 import org.raftactors.cluster.PartitionUsage;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
+import org.raftactors.cluster.internal.operations.status.NodeProgress;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -35,8 +35,8 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /** The figures in the reports of a cluster without a fault: levels, roles, indexes and load. */
 record FigureStops(Visit visit, Writes writes, Roles roles) {

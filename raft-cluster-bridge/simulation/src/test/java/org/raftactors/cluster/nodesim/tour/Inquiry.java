@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 
 /** Asks one node for explanations, and waits for findings in them. */

@@ -16,7 +16,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The ways in which leaderships move: on request, for balance, at a stop and after a crash. */
 record LeaderStops(Visit visit, Roles roles, UpkeepStops upkeep) {

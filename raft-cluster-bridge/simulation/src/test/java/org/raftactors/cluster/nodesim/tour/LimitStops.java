@@ -13,8 +13,8 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** What requests can do at their limits: under overload, under a lease, and without a majority. */
 record LimitStops(Visit visit, Writes writes, Roles roles) {

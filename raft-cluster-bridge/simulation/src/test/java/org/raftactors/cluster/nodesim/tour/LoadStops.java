@@ -26,9 +26,9 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.store.StoreDevice;
-import org.raftactors.core.hosted.TableUsage;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.TableBudget;
+import org.raftactors.internal.core.once.TableUsage;
+import org.raftactors.internal.support.memory.TableBudget;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** Requests beyond the room of a client, of a leader, and of a node's tables. */
 record LoadStops(Visit visit, Writes writes, Roles roles) {

@@ -22,8 +22,6 @@ import org.raftactors.Token;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
-import org.raftactors.cluster.ClusterReadiness;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionPlan;
@@ -31,6 +29,8 @@ import org.raftactors.cluster.PartitionUsage;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftLeaders;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
+import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.clients.Remotes;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -39,7 +39,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** What a node tells about itself, its cluster and the leaders. */
 record NodeStops(Visit visit, Writes writes) {

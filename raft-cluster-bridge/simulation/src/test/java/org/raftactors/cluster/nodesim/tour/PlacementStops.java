@@ -11,7 +11,7 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
-import org.raftactors.cluster.Placement;
+import org.raftactors.cluster.internal.operations.partitions.Placement;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;

@@ -9,7 +9,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
-import org.raftactors.Reshape;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
@@ -18,7 +17,8 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Endpoint;
-import org.raftactors.codec.PeerMessage;
+import org.raftactors.internal.support.codec.PeerMessage;
+import org.raftactors.internal.support.requests.Reshape;
 
 /**
  * The excursions that check that plans end without the operator. A storm seldom loses just one step

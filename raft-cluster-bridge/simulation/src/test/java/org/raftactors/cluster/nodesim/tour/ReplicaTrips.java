@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.raftactors.Token;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /** The excursions that check when replicas start, and when they take snapshots. */
 record ReplicaTrips(Trip trip) {

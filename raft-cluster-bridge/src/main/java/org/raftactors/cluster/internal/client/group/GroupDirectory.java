@@ -17,22 +17,22 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.internal.client.ClientHost;
 import org.raftactors.cluster.internal.client.Gates;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.SinglePartitionMap;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.util.KeySpace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +50,8 @@ public final class GroupDirectory implements Routes, ClientHost {
   private static final KeySpace KEYS = new KeySpace(1);
 
   /** No release without sessions can run a replica of a group. */
-  private static final HostedGate OPEN =
-      new HostedGate() {
+  private static final ExactlyOnceGate OPEN =
+      new ExactlyOnceGate() {
         @Override
         public boolean isOpen() {
           return true;

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.once.HostedEnd;
-import org.raftactors.cluster.internal.client.once.HostedScope;
-import org.raftactors.cluster.internal.client.once.HostedSender;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
 
 /**
  * Reads the random id that tells a group from an earlier group of the same name. The first reading
@@ -40,18 +40,19 @@ public final class GroupId {
     for (int number = 0; number < REQUESTS; number++) {
       order.add(engine.process().secureRandom().nextInt(number + 1), number);
     }
-    HostedSender sender = engine.sender(group.gates().forOwners(), false);
+    ExactlyOnceSender sender = engine.sender(group.gates().forOwners(), false);
     String[] indexes = new String[REQUESTS];
     CompletionStage<?> sent = completedStage(true);
     for (int number : order) {
       Id id = new Id(PREFIX, number);
-      HostedEntry request = new HostedEntry.CancelTimer(0, id, id, HostedEntry.MAX_DURATION_MILLIS);
+      ExactlyOnceEntry request =
+          new ExactlyOnceEntry.CancelTimer(0, id, id, ExactlyOnceEntry.MAX_DURATION_MILLIS);
       sent =
           sent.thenCompose(
               before ->
                   engine.submit(
                       sender,
-                      HostedScope.BY_KEY,
+                      ExactlyOnceScope.BY_KEY,
                       keys -> request,
                       0,
                       group.deadline(),
@@ -60,8 +61,8 @@ public final class GroupId {
     return sent.thenApply(all -> Integer.toHexString(String.join(" ", indexes).hashCode()));
   }
 
-  private static String indexOf(HostedEnd end) {
-    if (end instanceof HostedEnd.Answered answer) {
+  private static String indexOf(ExactlyOnceEnd end) {
+    if (end instanceof ExactlyOnceEnd.Answered answer) {
       return Long.toString(answer.outcome().index());
     }
     throw new IllegalStateException("the group must accept writes to tell its id: " + end);

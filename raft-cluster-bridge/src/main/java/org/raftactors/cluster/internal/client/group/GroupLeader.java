@@ -10,8 +10,8 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.RaftPartition.Command;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 

@@ -1,12 +1,12 @@
 package org.raftactors.cluster.internal.client.once;
 
 /**
- * Decides when a {@link HostedPipeline} stops waiting for its oldest message, and sends another
- * copy. On a slow link, a copy that comes too early delays all later messages, which causes even
- * more copies. So the wait adapts like the retransmission timeout of TCP. A small message may have
- * a large result, or share its link with many others. Its wait follows the answers too, but a loss
- * does not double it. A failover is not delayed, since the pipeline follows a new leader at once.
- * Times are monotonic nanoseconds.
+ * Decides when an {@link ExactlyOncePipeline} stops waiting for its oldest message, and sends
+ * another copy. On a slow link, a copy that comes too early delays all later messages, which causes
+ * even more copies. So the wait adapts like the retransmission timeout of TCP. A small message may
+ * have a large result, or share its link with many others. Its wait follows the answers too, but a
+ * loss does not double it. A failover is not delayed, since the pipeline follows a new leader at
+ * once. Times are monotonic nanoseconds.
  *
  * <p>The wait begins at {@code suspect-after}. For a message of 32 KiB or more, it doubles with
  * each retry. After an answer, it is twice the time that the answer took. It always lies between
@@ -32,7 +32,7 @@ final class RetryTimeout {
   }
 
   /** Returns the time at which the oldest message in flight is overdue. */
-  long dueAt(HostedBatch oldest) {
+  long dueAt(ExactlyOnceBatch oldest) {
     return Math.max(oldest.sentAt, progressAt) + (isLarge(oldest) ? forLarge : forSmall);
   }
 
@@ -42,7 +42,7 @@ final class RetryTimeout {
   }
 
   /** Notes that the leader has committed an entry of a message. */
-  void committed(HostedBatch batch, long now) {
+  void committed(ExactlyOnceBatch batch, long now) {
     if (isLarge(batch)) {
       forLarge = twice(now - batch.sentAt);
     } else {
@@ -50,7 +50,7 @@ final class RetryTimeout {
     }
   }
 
-  void expired(HostedBatch oldest) {
+  void expired(ExactlyOnceBatch oldest) {
     if (isLarge(oldest)) {
       forLarge = twice(forLarge);
     }
@@ -60,7 +60,7 @@ final class RetryTimeout {
     return Math.max(suspectAfter, Math.min(2 * time, LONGEST * suspectAfter));
   }
 
-  private static boolean isLarge(HostedBatch batch) {
+  private static boolean isLarge(ExactlyOnceBatch batch) {
     return batch.bytes >= LARGE_BYTES;
   }
 }

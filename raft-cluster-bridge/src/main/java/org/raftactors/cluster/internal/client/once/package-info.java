@@ -1,7 +1,7 @@
 /**
  * Sends the requests that a partition applies at most once, and which can therefore be repeated
- * after an unknown outcome. A request passes {@code HostedSender}, {@code HostedRoute} and {@code
- * HostedPipeline}.
+ * after an unknown outcome. A request passes {@code ExactlyOnceSender}, {@code ExactlyOnceRoute}
+ * and {@code ExactlyOncePipeline}.
  */
 @InternalApi
 @NullMarked

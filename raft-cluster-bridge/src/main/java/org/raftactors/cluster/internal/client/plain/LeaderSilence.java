@@ -8,7 +8,7 @@ import org.raftactors.cluster.internal.support.settings.ClientSettings;
 /**
  * The times of a {@link ProposalPipeline} whose leader does not answer: when to suspect the leader,
  * when to ask who leads, and when to give up the proposals that it was sent. A {@code
- * HostedPipeline} needs no grace, since it may send a request again. Times are monotonic
+ * ExactlyOncePipeline} needs no grace, since it may send a request again. Times are monotonic
  * nanoseconds.
  */
 final class LeaderSilence {

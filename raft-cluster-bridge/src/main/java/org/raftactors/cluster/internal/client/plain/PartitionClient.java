@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.routing.BatchReplies;
 import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
@@ -23,9 +22,10 @@ import org.raftactors.cluster.internal.client.routing.WriteLink;
 import org.raftactors.cluster.internal.client.routing.WriteWay;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
+import org.raftactors.internal.support.requests.ProposeBatch;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
 
 /**

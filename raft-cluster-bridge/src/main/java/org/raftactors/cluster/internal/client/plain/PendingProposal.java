@@ -1,12 +1,12 @@
 package org.raftactors.cluster.internal.client.plain;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.internal.client.routing.Addressed;
-import org.raftactors.core.log.Payload;
-import org.raftactors.core.post.Trace;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A proposal that has not been answered yet. Changed by its pipeline only. */
 public abstract class PendingProposal extends Addressed {

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ProjectionDelays.Report;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.monitoring.ProjectionDelays.Report;
 
 /**
  * Measures and reports how far a runner is behind. That is the time since it last made progress or

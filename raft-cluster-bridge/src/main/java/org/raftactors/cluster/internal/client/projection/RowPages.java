@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -18,11 +17,12 @@ import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.post.RowPage;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Reads the rows with one prefix in linearizable pages, through a client. Thread-safe. */
 public final class RowPages {

@@ -37,14 +37,14 @@ import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.commands.stream.FollowedCommand;
 import org.raftactors.internal.commands.stream.FollowedPage;
 import org.raftactors.internal.commands.stream.LogFeed;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,7 +9,6 @@ import java.util.function.LongFunction;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -32,10 +31,11 @@ import org.raftactors.cluster.internal.client.routing.StandIns;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.clientlink.ClientLink;
 import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Carries out one read, by a {@link ReadPlan} for the present owner of its key. A map with another

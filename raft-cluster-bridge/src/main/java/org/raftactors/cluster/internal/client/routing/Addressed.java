@@ -1,10 +1,10 @@
 package org.raftactors.cluster.internal.client.routing;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A request for the owner of a key, or for one partition and no other. */
 public abstract class Addressed {

@@ -14,13 +14,13 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.raftactors.BatchResults;
-import org.raftactors.HostedResult;
 import org.raftactors.WrongGeneration;
 import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.remoting.BatchFences;
 import org.raftactors.internal.support.pekko.DivertedRef;
 import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -67,7 +67,7 @@ public final class BatchReplies implements Extension {
   private boolean take(Object answer) {
     if (answer instanceof BatchResults some) {
       deliver(some);
-    } else if (answer instanceof HostedResult some) {
+    } else if (answer instanceof ExactlyOnceResult some) {
       deliver(new BatchResults(some.batch(), some.first(), some.results()));
     } else if (answer instanceof WrongGeneration all) {
       refused(all);

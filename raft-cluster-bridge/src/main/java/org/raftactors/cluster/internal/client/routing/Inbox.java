@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.loop.Loops;
-import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -6,10 +6,10 @@ import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.WakeUp;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.support.requests.WakeUp;
 
 /**
  * Asks the replicas of a partition who leads, on behalf of a pipeline. Thread-safe.

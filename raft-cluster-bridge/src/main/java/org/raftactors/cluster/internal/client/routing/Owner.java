@@ -8,8 +8,8 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.support.format.Feature;
 
 /**

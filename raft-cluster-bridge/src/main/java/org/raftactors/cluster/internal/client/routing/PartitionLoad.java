@@ -1,7 +1,7 @@
 package org.raftactors.cluster.internal.client.routing;
 
 import java.time.Duration;
-import org.raftactors.core.DrainRate;
+import org.raftactors.internal.core.DrainRate;
 
 /**
  * Congestion control of one sender to one partition, without I/O, clock or threads. It limits
@@ -13,10 +13,10 @@ import org.raftactors.core.DrainRate;
  * it keeps the queue short: a long one would only add latency.
  *
  * <p>The longest wait is half of the proposal's time, and an eighth once refusals have begun. An
- * exactly-once request needs most of its time for failovers, so its {@code HostedPipeline} counts
- * only a sixth of a time above 5 s, but at least 5 s. With the default deadline of 30 s, such a
- * request may queue for 2.5 s, or for 625 ms once refusals have begun. No such request is refused
- * before the queue {@link #isMeasured}.
+ * exactly-once request needs most of its time for failovers, so its {@code ExactlyOncePipeline}
+ * counts only a sixth of a time above 5 s, but at least 5 s. With the default deadline of 30 s,
+ * such a request may queue for 2.5 s, or for 625 ms once refusals have begun. No such request is
+ * refused before the queue {@link #isMeasured}.
  */
 public final class PartitionLoad {
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
-import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /** The rejections that the client makes itself, and the log of all that reach the application. */

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Bounds the bytes of commands that one client has on the link to one other node, for all

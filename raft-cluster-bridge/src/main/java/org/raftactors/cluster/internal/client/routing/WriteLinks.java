@@ -8,7 +8,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.WatchAnswer;
-import org.raftactors.core.post.WatchRequest;
+import org.raftactors.internal.core.post.WatchAnswer;
+import org.raftactors.internal.core.post.WatchRequest;
 
 /**
  * The client's side of one watch at one replica: which request comes next, and what an answer

@@ -2,9 +2,9 @@ package org.raftactors.cluster.internal.client.waiting;
 
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * What a wait asks. Waits with equal questions share their reads.

@@ -22,10 +22,10 @@ import org.raftactors.cluster.internal.client.routing.Owner;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.post.WatchAnswer;
-import org.raftactors.core.post.WatchRequest;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.post.WatchAnswer;
+import org.raftactors.internal.core.post.WatchRequest;
 import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.util.BackOff;
 

@@ -8,7 +8,7 @@ import org.apache.pekko.persistence.typed.RecoveryFailed;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
 
 /**
  * Something that a node writes down about itself, in the same store as the logs of its partitions:

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -14,7 +15,6 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

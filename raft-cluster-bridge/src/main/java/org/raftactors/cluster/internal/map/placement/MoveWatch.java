@@ -18,7 +18,7 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
 
 /**
  * Follows the progress of open moves, and remembers the nodes on which a new voter made none. That

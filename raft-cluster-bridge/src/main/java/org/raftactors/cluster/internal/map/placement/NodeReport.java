@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.support.disk.NodeCondition;
-import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 /**
  * Disk room of a node, and load and size of some partitions as it sees them. It fits any frame of

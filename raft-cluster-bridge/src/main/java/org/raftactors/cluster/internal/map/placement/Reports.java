@@ -11,8 +11,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.NodeReport.Figures;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 /** The answers to one poll of the nodes. Immutable. */
 public final class Reports {

@@ -21,7 +21,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 /**
  * Decides on splits and merges by load and size, one at a time. It has no clock and no I/O, and

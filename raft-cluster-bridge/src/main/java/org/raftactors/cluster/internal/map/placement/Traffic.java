@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
 
 /** The requests of one node's clients, by the partitions that own their keys in a map. */
 public final class Traffic {

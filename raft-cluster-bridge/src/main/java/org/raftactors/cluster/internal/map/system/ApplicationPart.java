@@ -3,8 +3,8 @@ package org.raftactors.cluster.internal.map.system;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Marks a partition as one of a named application. The name of a partition is no such mark, because

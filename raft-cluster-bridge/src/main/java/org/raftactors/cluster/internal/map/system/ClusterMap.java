@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Nodes and partitions of the cluster as of one version, immutable. The system partition decides on

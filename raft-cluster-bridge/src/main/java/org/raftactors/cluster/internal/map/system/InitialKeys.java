@@ -2,8 +2,8 @@ package org.raftactors.cluster.internal.map.system;
 
 import java.util.Optional;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Finds the keys that a partition owns until its log states a range. The answer depends only on

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Makes the map that a cluster begins with: the key space is divided evenly, and each node holds

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.raftactors.KeySpace;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * A named application in the {@link ClusterMap}.

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * A partition in the {@link ClusterMap}.

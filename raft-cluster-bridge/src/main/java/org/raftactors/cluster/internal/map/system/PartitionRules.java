@@ -12,7 +12,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand.NewPartition;
 import org.raftactors.cluster.internal.map.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** Decides on commands that create, remove and tune partitions. */
 final class PartitionRules {

@@ -2,9 +2,9 @@ package org.raftactors.cluster.internal.map.system;
 
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.FenceChange;
-import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.FenceChange;
+import org.raftactors.internal.core.reshape.Span;
 
 /**
  * The entries that a {@link Plan} puts into the logs of its partitions. Each states all that a

@@ -11,7 +11,7 @@ import org.raftactors.cluster.internal.map.system.PlanStep.Append;
 import org.raftactors.cluster.internal.map.system.PlanStep.Tell;
 import org.raftactors.cluster.internal.map.system.PlanStep.Wait;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.FenceChange;
+import org.raftactors.internal.core.reshape.FenceChange;
 
 /** Compares an open plan with the reports of its replicas, and finds the next {@link PlanStep}. */
 final class PlanProgress {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.FenceChange;
+import org.raftactors.internal.core.reshape.FenceChange;
 
 /**
  * The next step of an open {@link Plan}. It follows from the map and from reports of replicas, so a

@@ -1,6 +1,6 @@
 package org.raftactors.cluster.internal.map.system;
 
-import org.raftactors.KeySpace;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Neighbouring positions of the {@link KeySpace}, both ends included.

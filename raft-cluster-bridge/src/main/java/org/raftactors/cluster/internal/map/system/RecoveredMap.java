@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Makes the maps that a recovered cluster begins with. Each partition has one replica, its only

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
+import org.raftactors.internal.commands.backup.BackupLayout;
 import org.raftactors.internal.support.format.Feature;
 
 /**

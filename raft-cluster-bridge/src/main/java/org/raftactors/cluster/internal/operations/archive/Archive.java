@@ -11,8 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.Collections;
 import java.util.List;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

@@ -17,8 +17,8 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.archive.LogEnd;
+import org.raftactors.internal.core.log.LogPosition;
 
 /** Messages between the archiver and the nodes. They are sent only from format level 5 on. */
 public sealed interface ArchiveMessage {

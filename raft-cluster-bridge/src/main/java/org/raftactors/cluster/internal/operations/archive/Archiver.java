@@ -14,19 +14,19 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.internal.commands.archive.Page;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Distribution;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Distribution;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

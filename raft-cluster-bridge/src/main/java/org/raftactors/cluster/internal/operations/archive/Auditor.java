@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.backup.SizedListing;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
+import org.raftactors.internal.commands.backup.SizedListing;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
 import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.UnusableSnapshotException;
 import org.slf4j.LoggerFactory;
 
 /**

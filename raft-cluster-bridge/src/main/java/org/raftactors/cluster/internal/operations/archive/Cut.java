@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Quorum;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.archive.LogEnd;
 import org.raftactors.internal.commands.archive.WriteGate;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Quorum;
 
 /**
  * The log ends of one round, and the four rules that make them a restore point. No I/O, and no

@@ -2,9 +2,9 @@ package org.raftactors.cluster.internal.operations.archive;
 
 import java.util.List;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.operations.backup.NodeBackup;
+import org.raftactors.internal.commands.backup.BackupLayout;
 
 /**
  * The partitions of a cluster, and the keys that each of them owns.

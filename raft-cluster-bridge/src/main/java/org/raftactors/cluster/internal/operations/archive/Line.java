@@ -3,10 +3,10 @@ package org.raftactors.cluster.internal.operations.archive;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.internal.commands.archive.PointDigest;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * What the archive has of one partition.

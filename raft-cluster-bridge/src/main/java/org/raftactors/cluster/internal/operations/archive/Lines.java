@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.reshape.Attachment;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.reshape.Attachment;
 
 /**
  * The table that the next segment will have, and the bases that it still wants. It belongs to the

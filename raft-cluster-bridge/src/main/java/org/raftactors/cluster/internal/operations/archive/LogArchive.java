@@ -26,12 +26,12 @@ import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.internal.commands.apply.WriteDigest;
+import org.raftactors.internal.commands.backup.StoreProvider;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
 import org.raftactors.internal.offline.replay.Replay;
 import org.raftactors.internal.offline.replay.ReplayException;
-import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
@@ -326,7 +326,7 @@ public final class LogArchive {
     try (SnapshotStore.Content content = listing.archive().base(name, line.start().bytes())) {
       ForeignSnapshot base = listing.archive().open(name, content);
       OptionalLong entries = base.header().digest();
-      WriteDigest writes = base.hostedState(0).writes();
+      WriteDigest writes = base.exactlyOnceState(0).writes();
       boolean comparable = writes.hasBegun() && writes.origin() == replay.writeDigest().origin();
       String where = "%s up to index %d: ".formatted(line.id(), name.index());
       if (entries.isPresent()

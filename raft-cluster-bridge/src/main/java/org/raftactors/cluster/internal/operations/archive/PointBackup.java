@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.backup.BackupLayout;
-import org.raftactors.backup.BackupSelection;
-import org.raftactors.backup.BackupStream;
+import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.commands.backup.BackupSelection;
+import org.raftactors.internal.commands.backup.BackupStream;
 
 /** Gives the snapshots of a restore point to a backup, and replays each when its turn comes. */
 final class PointBackup implements BackupSelection {

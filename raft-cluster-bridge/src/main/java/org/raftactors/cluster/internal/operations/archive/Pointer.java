@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.FixedKey;
-import org.raftactors.backup.SizedListing;
-import org.raftactors.backup.StoreProvider;
+import org.raftactors.internal.commands.backup.FixedKey;
+import org.raftactors.internal.commands.backup.SizedListing;
+import org.raftactors.internal.commands.backup.StoreProvider;
 
 /**
  * Names the newest segment that was read back, so that a listing that ends too early is noticed.

@@ -3,7 +3,7 @@ package org.raftactors.cluster.internal.operations.archive;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.backup.VersionedStore;
+import org.raftactors.internal.commands.backup.VersionedStore;
 
 /**
  * Writes the pointers of one archiver. In a {@link VersionedStore} it skips most of them, so that

@@ -13,21 +13,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.raftactors.Codecs;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.InitialKeys;
-import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.commands.archive.Page;
 import org.raftactors.internal.commands.post.OfflinePost;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.RestoreFailedException;
+import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.offline.replay.Replay;
 import org.raftactors.internal.offline.replay.ReplayException;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.RestoreFailedException;
+import org.raftactors.internal.support.util.KeySpace;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** Replays the partitions of one restore point, one at a time. For one thread, which it blocks. */
@@ -233,7 +233,7 @@ final class Replays {
       begun++;
       tell(line, () -> "copying its base");
       try (SnapshotStore.Content content = archive.base(base, line.start().bytes())) {
-        WriteDigest writes = archive.open(base, content).hostedState(0).writes();
+        WriteDigest writes = archive.open(base, content).exactlyOnceState(0).writes();
         verification.end(line, point.name().millis(), base.index(), writes, false);
       }
       return archive.base(base, line.start().bytes());

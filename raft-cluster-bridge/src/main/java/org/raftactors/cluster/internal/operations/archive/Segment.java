@@ -20,12 +20,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.internal.commands.archive.Page;
 import org.raftactors.internal.commands.archive.PointDigest;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
 import org.raftactors.internal.support.util.Hashes;
 
 /**

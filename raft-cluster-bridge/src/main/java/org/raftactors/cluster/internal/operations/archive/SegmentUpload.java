@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.backup.FixedKey;
+import org.raftactors.internal.commands.backup.FixedKey;
 
 /**
  * The attempts to store one segment, which leave one object. After a failure, the object is read

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.commands.archive.Page;
 import org.raftactors.internal.commands.archive.PointDigest;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * Sorts the pages of many segments into one temporary file for each partition, so that the

@@ -20,9 +20,9 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
 
 /**
  * The node around the log archive.

@@ -11,12 +11,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.core.membership.Fence;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * The partitions that a backup has so far, and the one that it needs next. Ranges are taken in the

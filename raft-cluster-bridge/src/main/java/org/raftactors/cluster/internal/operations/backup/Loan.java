@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.operations.backup.LendingMessage.Lent;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Fetches a snapshot from a {@link SnapshotLender}, piece after piece, into a destination. States:

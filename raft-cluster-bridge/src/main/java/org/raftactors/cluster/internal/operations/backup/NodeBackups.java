@@ -21,7 +21,7 @@ import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Backups that a node makes, and snapshots that it lends to others for theirs. */

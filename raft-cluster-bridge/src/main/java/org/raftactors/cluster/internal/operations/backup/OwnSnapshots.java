@@ -17,10 +17,10 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Snapshots that the replicas on this node take for backups, here or on another node. Each replica

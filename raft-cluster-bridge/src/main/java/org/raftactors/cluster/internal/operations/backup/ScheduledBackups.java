@@ -3,19 +3,19 @@ package org.raftactors.cluster.internal.operations.backup;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.backup.PeriodicBackups;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
+import org.raftactors.internal.commands.backup.BackupArchive;
+import org.raftactors.internal.commands.backup.PeriodicBackups;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.settings.SettingsReader;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Problem;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Applies the settings of {@code raft-actors.periodic-backups}. All nodes have the same settings,

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

@@ -19,13 +19,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.raftactors.PartitionId;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.internal.operations.backup.LendingMessage.Lent;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Lends snapshots of this node to others that lack a replica, for a backup or for a merge. A loan

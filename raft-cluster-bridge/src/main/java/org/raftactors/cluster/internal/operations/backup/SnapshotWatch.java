@@ -10,11 +10,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
-import org.raftactors.snapshot.SnapshotLimits;
 
 /**
  * Waits for a snapshot only while it makes progress, because a large state is allowed much time.

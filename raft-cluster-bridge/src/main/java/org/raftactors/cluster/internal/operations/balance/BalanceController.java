@@ -35,10 +35,10 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.BalanceSettings;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
 /**

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /**
  * Tells which nodes and replicas can take part in a transfer without holding up its partition.

@@ -18,8 +18,9 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.StartReplica;
+import org.raftactors.Role;
 import org.raftactors.TransferLeadership;
+import org.raftactors.TransferOutcome;
 import org.raftactors.cluster.LeaderTransfer;
 import org.raftactors.cluster.LeaderTransfer.Reason;
 import org.raftactors.cluster.NodeId;
@@ -38,12 +39,11 @@ import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
-import org.raftactors.core.Role;
-import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.requests.StartReplica;
 import org.slf4j.event.Level;
 
 /**

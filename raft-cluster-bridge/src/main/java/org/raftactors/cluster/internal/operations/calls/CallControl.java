@@ -28,8 +28,8 @@ import org.raftactors.cluster.internal.runtime.post.NodePost;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -11,8 +11,8 @@ import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Tells a node's attempts whether they are held, which kinds are paused, and how many nodes share a

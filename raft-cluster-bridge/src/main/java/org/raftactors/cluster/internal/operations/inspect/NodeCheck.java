@@ -14,9 +14,9 @@ import org.raftactors.cluster.internal.map.bootstrap.RecordEvent;
 import org.raftactors.cluster.internal.map.rollback.LostJournals;
 import org.raftactors.cluster.internal.map.rollback.NodeNotes;
 import org.raftactors.cluster.internal.map.rollback.StoredReplica;
-import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.inspect.UnreadableDataException;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.internal.files.FileProblem;
 

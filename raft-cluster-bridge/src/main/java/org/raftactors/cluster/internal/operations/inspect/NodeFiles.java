@@ -37,15 +37,15 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
-import org.raftactors.inspect.StoredJournal;
-import org.raftactors.inspect.UnreadableDataException;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.StoredJournal;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
-import org.raftactors.snapshot.ReadOnlySnapshots;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 
 /**
  * The store and the snapshots of a stopped node. Opens as long as the store does; the node's record

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.raftactors.inspect.Finding;
-import org.raftactors.inspect.StoredJournal;
-import org.raftactors.inspect.UnreadableDataException;
-import org.raftactors.persistence.rocksdb.JournalDamage;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.internal.offline.inspect.Finding;
+import org.raftactors.internal.offline.inspect.StoredJournal;
+import org.raftactors.internal.offline.inspect.UnreadableDataException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 
 /** A journal in the store of a stopped node. */
 record StoreJournal(Path directory, ReadOnlyStore store, String persistenceId)

@@ -25,8 +25,8 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
 /**

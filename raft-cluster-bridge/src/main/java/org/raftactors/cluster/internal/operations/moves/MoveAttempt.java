@@ -2,10 +2,10 @@ package org.raftactors.cluster.internal.operations.moves;
 
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.placement.MoveStep;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.util.BackOff;
 

@@ -51,10 +51,10 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
 /**

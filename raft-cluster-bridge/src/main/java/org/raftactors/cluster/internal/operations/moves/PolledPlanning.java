@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.placement.Intent;
 import org.raftactors.cluster.internal.map.placement.MoveStep;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
@@ -13,7 +14,6 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.Role;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**

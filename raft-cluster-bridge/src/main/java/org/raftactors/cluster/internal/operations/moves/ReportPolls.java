@@ -22,7 +22,7 @@ import org.raftactors.cluster.internal.operations.status.FactsMessage;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 

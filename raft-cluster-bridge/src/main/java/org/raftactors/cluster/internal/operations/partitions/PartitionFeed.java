@@ -10,12 +10,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.ClusterPartitions;
-import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.runtime.state.MapListeners;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ApplicationFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

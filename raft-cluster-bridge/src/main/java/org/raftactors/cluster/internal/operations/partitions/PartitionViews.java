@@ -7,16 +7,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedApplication;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.map.system.PositionRange;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Shows the partitions of a map to applications. The source of a merge ends when its range is gone.

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
@@ -25,7 +26,6 @@ import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.operations.moves.ReportPolls;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.core.Role;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**

@@ -12,13 +12,13 @@ import org.raftactors.ChangeMembers;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.StartReplica;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.map.placement.MoveStep;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.NodeRoutes;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.StartReplica;
 
 /** Asks replicas on any node for their status, and leaders for other members. Keeps nothing. */
 public record ReplicaQuestions(ActorSystem<?> system, NodeRoutes routes) {

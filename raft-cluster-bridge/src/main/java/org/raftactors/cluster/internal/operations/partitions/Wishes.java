@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
@@ -29,7 +28,8 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.operations.partitions.Wish.Verdict;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Makes the {@link Wish} for each kind of request. Names and boundaries are resolved once, so that

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.cluster.internal.runtime.state.NodeApplications;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.Recordings;
+import org.raftactors.internal.core.log.LogPosition;
 
 /**
  * Tells which applications of a node are known to record.

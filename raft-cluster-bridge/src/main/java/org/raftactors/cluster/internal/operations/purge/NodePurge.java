@@ -33,17 +33,17 @@ import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.SnapshotOwners;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.internal.commands.recording.Recordings;
+import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.commands.snapshot.StateStorePurges;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.snapshot.PurgeLog;
-import org.raftactors.snapshot.SnapshotInfo;
-import org.raftactors.snapshot.SnapshotLimits;
-import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.StateStorePurges;
 
 /**
  * One purge of one node. It runs on a thread that may block, and takes one replica after the other:

@@ -28,9 +28,9 @@ import org.raftactors.cluster.internal.runtime.hosting.MergeWatch;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

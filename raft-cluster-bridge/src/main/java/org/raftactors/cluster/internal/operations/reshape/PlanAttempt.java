@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.map.system.PlanStep;
 import org.raftactors.cluster.internal.map.system.ReplicaReport;
-import org.raftactors.core.Role;
 
 /**
  * The controller's notes on one open plan: the last answer of each node, and the pace of asking.

@@ -15,8 +15,8 @@ import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
-import org.raftactors.monitoring.StateSize;
-import org.raftactors.snapshot.SnapshotDisk;
+import org.raftactors.internal.commands.snapshot.SnapshotDisk;
+import org.raftactors.internal.support.monitoring.StateSize;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

@@ -17,8 +17,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.Reshape;
-import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
@@ -38,10 +36,12 @@ import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.monitoring.Counter;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Counter;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.requests.Reshape;
+import org.raftactors.internal.support.requests.ReshapeResult;
 import org.slf4j.event.Level;
 
 /**

@@ -20,12 +20,12 @@ import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.commands.snapshot.SnapshotDisk;
+import org.raftactors.internal.core.membership.Fence;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.snapshot.SnapshotDisk;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** The part of one node in carrying out plans. Keeps nothing durable but the staged files. */

@@ -18,10 +18,10 @@ import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.operations.backup.OwnSnapshots;
 import org.raftactors.cluster.internal.operations.backup.SnapshotLender;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Opens the snapshots of the sealed replicas on this node. A request that comes shortly before the

@@ -14,14 +14,14 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.cluster.internal.operations.backup.LendingMessage;
 import org.raftactors.cluster.internal.operations.backup.Loan;
 import org.raftactors.cluster.internal.operations.backup.SnapshotLender;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**

@@ -18,7 +18,7 @@ import org.raftactors.cluster.internal.operations.backup.Loan;
 import org.raftactors.cluster.internal.runtime.hosting.MergeWatch;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
 
 /**
  * The way of one merge's source to the survivor's replica on this node; part of the {@link

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.StuckReplicas;
 
 /**
  * Keeps the failure of a named application from making its nodes unready. A load balancer would

@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.Role;
 import org.raftactors.cluster.ClusterNode;
-import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -35,7 +35,6 @@ import org.raftactors.cluster.internal.runtime.state.NodeCommand.ReportRequest;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.core.Role;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 

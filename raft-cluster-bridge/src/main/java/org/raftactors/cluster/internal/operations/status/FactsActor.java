@@ -28,9 +28,9 @@ import org.raftactors.cluster.internal.runtime.explain.NodeFacts;
 import org.raftactors.cluster.internal.runtime.explain.PlacementFacts;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.StartProgress;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.rollback.StoredReplica;
@@ -26,8 +25,9 @@ import org.raftactors.cluster.internal.runtime.state.NodeRefusal;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.storage.MissedEnd;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.StateStoreSample;
+import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.StateStoreSample;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 
 /** Tells whether a replica keeps its node from being ready, and why. */

@@ -3,8 +3,8 @@ package org.raftactors.cluster.internal.operations.status;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 /** Tells {@code explain} that a node's cluster is held after a restore or a recovery. */
 public final class HoldReport {

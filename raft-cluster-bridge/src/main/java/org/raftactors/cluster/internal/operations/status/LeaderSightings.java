@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Leadership;
 import org.raftactors.PartitionStatus;
-import org.raftactors.core.Role;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /**

@@ -11,11 +11,11 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.StartReplica;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.runtime.state.ReplicaFinder;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.StartReplica;
 import org.raftactors.internal.support.util.BackOff;
 
 /**

@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.internal.support.monitoring.StuckReplicas;
 
 /**
  * The majority of one partition, judged by the statuses of its replicas. A voter counts if it

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -32,7 +31,7 @@ import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 

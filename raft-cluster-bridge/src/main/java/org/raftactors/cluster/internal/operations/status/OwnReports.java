@@ -13,26 +13,26 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
-import org.raftactors.StartProgress;
 import org.raftactors.cluster.internal.map.placement.NodeReport;
 import org.raftactors.cluster.internal.map.placement.Traffic;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.commands.snapshot.SnapshotDisk;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.StateStoreSample;
+import org.raftactors.internal.support.monitoring.StateStoreSample.Condition;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.KeyTraffic;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.monitoring.StateSize;
-import org.raftactors.monitoring.StateStoreSample;
-import org.raftactors.monitoring.StateStoreSample.Condition;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
-import org.raftactors.snapshot.SnapshotDisk;
-import org.raftactors.snapshot.SnapshotLimits;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 
 /** Makes the reports of this node from samples, so that no replica wakes. Part of one actor. */
 final class OwnReports {

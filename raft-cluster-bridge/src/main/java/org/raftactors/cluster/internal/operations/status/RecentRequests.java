@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.raftactors.cluster.internal.runtime.explain.ServiceFacts.Period;
-import org.raftactors.monitoring.Histogram.Bucket;
+import org.raftactors.internal.support.monitoring.Histogram.Bucket;
 
 /** Turns readings of the clients' totals into periods. Belongs to the {@link FactsActor}. */
 final class RecentRequests {

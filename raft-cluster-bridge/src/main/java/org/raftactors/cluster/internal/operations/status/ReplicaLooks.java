@@ -17,7 +17,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.StatusQuestion;
 import org.raftactors.cluster.internal.runtime.explain.ReplicaFacts;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Asks replicas how they are, and asks again those that have a backlog. Keeps nothing. */

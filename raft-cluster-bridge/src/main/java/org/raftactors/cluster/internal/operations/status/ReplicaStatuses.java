@@ -23,8 +23,8 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Asks the replicas on this node how they are; of many, only those that are not at rest. Keeps

@@ -14,9 +14,9 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.Monitor;
 
 /**
  * Keeps a partition that its state machines have crippled from making its nodes unready, which

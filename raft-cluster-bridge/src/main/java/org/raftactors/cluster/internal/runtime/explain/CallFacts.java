@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.raftactors.PartitionId;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /**
  * The calls of the partitions that a node leads. They travel as {@link NodeFacts} do.

@@ -16,8 +16,8 @@ import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.runtime.explain.CallFacts.Backlog;
 import org.raftactors.codec.CodecException;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** Reports the calls that wait, with one finding for each kind and cause in the whole cluster. */
 record CallRules(Survey survey, Findings findings) {

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.ClusterNode;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.Plan;

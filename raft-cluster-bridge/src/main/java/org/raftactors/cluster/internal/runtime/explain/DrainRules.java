@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.runtime.explain;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.cluster.ClusterNode;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;

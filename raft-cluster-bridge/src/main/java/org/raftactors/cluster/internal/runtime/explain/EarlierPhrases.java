@@ -8,7 +8,8 @@ import org.raftactors.cluster.internal.map.system.MappedNode;
 
 /**
  * Translates the facts that nodes of 0.4.0 and earlier have only as text. {@link
- * org.raftactors.monitoring.FailurePhrases} does the same for the status of a replica.
+ * org.raftactors.internal.support.monitoring.FailurePhrases} does the same for the status of a
+ * replica.
  */
 final class EarlierPhrases {
 

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Facts as compressed CBOR, in parts that fit any frame of remoting. Unknown fields are ignored.

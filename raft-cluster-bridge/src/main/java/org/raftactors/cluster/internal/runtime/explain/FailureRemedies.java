@@ -1,6 +1,6 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
-import org.raftactors.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailureCode;
 
 /** Chooses the remedy for a replica that has stopped for good. */
 final class FailureRemedies {

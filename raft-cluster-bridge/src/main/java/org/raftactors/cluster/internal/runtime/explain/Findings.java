@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 
 /**
  * Collects findings, and merges those that differ only in partition and figures: a node that is

@@ -10,16 +10,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Finding;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.Setbacks;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.Setbacks;
 
 /** The replicas of one partition, as the map wants them and as they have answered. */
 final class Group {

@@ -8,7 +8,7 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.runtime.explain.Group.Member;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /**
  * The cause for which a plan waits, and the ways to end the wait without removing that cause. The

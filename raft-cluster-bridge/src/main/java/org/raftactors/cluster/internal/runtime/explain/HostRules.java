@@ -1,9 +1,8 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
 import java.util.List;
-import org.raftactors.cluster.Explanation;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
 
 /** Finds out what is wrong with a node as a whole: its start, disk, load, clock and certificate. */

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.monitoring.LastingProblems.Problem;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /** Reports the lasting problems that a node has put into words itself. */
 record LastingRules(NodeId node, Optional<PartitionId> only, Findings findings) {

@@ -3,10 +3,10 @@ package org.raftactors.cluster.internal.runtime.explain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 import org.raftactors.cluster.internal.runtime.explain.Group.Member;
-import org.raftactors.core.MachineCondition;
+import org.raftactors.internal.core.MachineCondition;
 
 /** Finds out why a partition has no leader, and whether it is about to lose the one it has. */
 record LeaderRules(Survey survey, Group group, Findings findings) {

@@ -4,8 +4,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterNode;
-import org.raftactors.cluster.Explanation;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.internal.map.placement.Intent;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
@@ -14,6 +12,7 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 import org.raftactors.cluster.internal.runtime.explain.Findings.Problem;
 
 /**

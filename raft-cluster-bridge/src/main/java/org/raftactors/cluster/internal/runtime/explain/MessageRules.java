@@ -1,10 +1,10 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 import org.raftactors.internal.commands.post.Posts;
-import org.raftactors.monitoring.LogText;
-import org.raftactors.monitoring.ShellWord;
+import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** Reports the messages and scheduled commands that are late, or that need an operator. */
 record MessageRules(NodeId node, Findings findings) {

@@ -7,9 +7,9 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.disk.NodeCondition;
 import org.raftactors.internal.commands.post.Forwarding;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 
 /**
  * Facts that a node tells about itself. They travel between releases as CBOR, so these records grow
@@ -159,7 +159,7 @@ public record NodeFacts(
    * @param stoodStill true while its replicas take no part, since the process was suspended
    * @param mapVersion of the map that it goes by
    * @param overloaded requests that it has rejected as overloaded in the last half minute
-   * @param stateDifferences as in {@link org.raftactors.Alarms}
+   * @param stateDifferences as in {@link org.raftactors.internal.actor.shared.Alarms}
    * @param writesDiffer the last alarm about different writes, which names replica and entry
    * @param refusedEntries entries that its replicas have refused for a key of another partition
    * @param stopping true once its stop has begun; always false from release 0.2.0

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 
 /** An explanation, with the figures of the nodes that have reported them. */

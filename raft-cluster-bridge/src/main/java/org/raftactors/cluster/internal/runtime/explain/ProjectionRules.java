@@ -3,8 +3,8 @@ package org.raftactors.cluster.internal.runtime.explain;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.monitoring.ProjectionDelays.Report;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ProjectionDelays.Report;
 
 /**
  * Reports the projections that have ended with a failure, that are far behind, or that feed

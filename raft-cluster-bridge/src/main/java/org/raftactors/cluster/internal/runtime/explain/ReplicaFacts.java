@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
-import org.raftactors.core.MachineCondition;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.FailurePhrases;
-import org.raftactors.monitoring.Setbacks;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailurePhrases;
+import org.raftactors.internal.support.monitoring.Setbacks;
 
 /**
  * A replica at two moments. A backlog alone says nothing, since a busy replica always has one. Work

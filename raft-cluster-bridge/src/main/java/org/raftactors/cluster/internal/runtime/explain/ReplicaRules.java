@@ -1,11 +1,11 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 import org.raftactors.cluster.internal.runtime.explain.Group.Member;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.Setbacks;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.Setbacks;
 
 /** Finds out what is wrong with one replica and its state machine. */
 record ReplicaRules(Survey survey, Group group, Member member, Findings findings) {

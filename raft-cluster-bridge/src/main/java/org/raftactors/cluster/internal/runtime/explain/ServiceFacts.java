@@ -2,7 +2,7 @@ package org.raftactors.cluster.internal.runtime.explain;
 
 import java.util.List;
 import java.util.Map;
-import org.raftactors.monitoring.Histogram;
+import org.raftactors.internal.support.monitoring.Histogram;
 
 /**
  * The figures of a node that the status page shows, and that no finding depends on.

@@ -1,8 +1,8 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.monitoring.TableBudget;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
+import org.raftactors.internal.support.memory.TableBudget;
 
 /** Finds out whether a node has room for more request ids, tickets, timers and sessions. */
 record TableRules(NodeId node, Findings findings) {

@@ -1,8 +1,8 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
 import java.util.Arrays;
-import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.internal.map.placement.Intent.Obstacle;
+import org.raftactors.cluster.internal.runtime.explain.Finding.Severity;
 
 /** Gives each change that cannot begin a severity and a remedy. */
 final class WaitRules {

@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.runtime.explain;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.internal.runtime.explain.Group.Member;
 
 /** Finds out why a leader commits late or not at all, and why its followers are behind. */

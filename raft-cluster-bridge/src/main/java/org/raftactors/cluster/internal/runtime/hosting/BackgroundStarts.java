@@ -9,18 +9,18 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StartReplica;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.log.LogPosition;
+import org.raftactors.internal.actor.lookup.DeferredStart;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.requests.StartReplica;
 
 /**
  * Decides which replicas wait with their start, and starts each of these once, a few per interval:

@@ -15,9 +15,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.rollback.StoredReplica;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Genesis;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * The children of splits on this node, from the parent's entry until their replicas start. Parents

@@ -19,11 +19,11 @@ import org.raftactors.cluster.internal.map.rollback.StoredReplica;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Problem;
 
 /**
  * Deletes the data of replicas that have left this node, one at a time, beside all other work. One

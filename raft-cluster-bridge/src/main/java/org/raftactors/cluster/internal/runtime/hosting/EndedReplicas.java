@@ -25,10 +25,10 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.SnapshotOwners;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.support.monitoring.EndedIds;
 import org.raftactors.internal.support.util.PosixFiles;
-import org.raftactors.monitoring.EndedIds;
 import org.raftactors.snapshot.LocalSnapshotStore;
-import org.raftactors.snapshot.SnapshotLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

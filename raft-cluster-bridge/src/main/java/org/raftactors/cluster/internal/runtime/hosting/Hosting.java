@@ -17,9 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StartReplica;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
@@ -34,11 +32,13 @@ import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.ReplicaRefs;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.requests.StartReplica;
 import org.slf4j.event.Level;
 
 /**

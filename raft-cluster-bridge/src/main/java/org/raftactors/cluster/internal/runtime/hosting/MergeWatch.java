@@ -3,8 +3,8 @@ package org.raftactors.cluster.internal.runtime.hosting;
 import java.io.IOException;
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** The node's part in merges, as the replicas on it reach it. Called on any thread. */

@@ -3,8 +3,8 @@ package org.raftactors.cluster.internal.runtime.hosting;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 
 /** Makes the replicas of the applications. */
 @FunctionalInterface

@@ -19,7 +19,7 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 
 /**
  * Decides which replica runs while a move replaces a replica on its own node. The two replicas

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.rollback.StoredReplica;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** Passes the news of one replica on to the node's parts for splits and for merges. */

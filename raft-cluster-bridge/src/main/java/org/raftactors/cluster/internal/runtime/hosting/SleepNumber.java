@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import org.raftactors.PartitionId;
-import org.raftactors.core.sleep.Asleep;
+import org.raftactors.internal.core.sleep.Asleep;
 import org.raftactors.internal.support.util.Hashes;
 
 /**

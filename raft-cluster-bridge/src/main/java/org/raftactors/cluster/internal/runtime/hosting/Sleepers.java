@@ -21,10 +21,10 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.hosting.WakeQueue.Turn;
 import org.raftactors.cluster.internal.support.settings.SleepSettings;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.Asleep;
-import org.raftactors.core.sleep.SleepWatch;
-import org.raftactors.core.sleep.WakeCause;
-import org.raftactors.core.sleep.WakeRules;
+import org.raftactors.internal.core.sleep.Asleep;
+import org.raftactors.internal.core.sleep.SleepWatch;
+import org.raftactors.internal.core.sleep.WakeCause;
+import org.raftactors.internal.core.sleep.WakeRules;
 import org.raftactors.internal.support.util.Succession;
 
 /**

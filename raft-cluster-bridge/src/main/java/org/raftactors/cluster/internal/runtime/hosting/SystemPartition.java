@@ -8,13 +8,13 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.runtime.state.Founders;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 
 /**
  * The partition that decides on the {@link ClusterMap}. Durable is its log: after a crash, a

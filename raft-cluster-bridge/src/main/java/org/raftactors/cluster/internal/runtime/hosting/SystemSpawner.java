@@ -3,9 +3,9 @@ package org.raftactors.cluster.internal.runtime.hosting;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 
 /** Makes the replica of the system partition. */
 @FunctionalInterface

@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.raftactors.PartitionId;
-import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.core.sleep.WakeCause;
 
 /** Sleeping replicas that wait to be woken, the most urgent first. Not thread-safe. */
 final class WakeQueue {

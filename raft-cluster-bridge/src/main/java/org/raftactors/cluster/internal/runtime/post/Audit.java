@@ -19,19 +19,18 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
 import org.raftactors.cluster.StalledPair;
-import org.raftactors.cluster.StalledPairPage;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.internal.commands.post.Forwarding;
 import org.raftactors.internal.commands.post.Posts;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet.Kind;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.BackOff;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -21,15 +21,15 @@ import org.raftactors.Rejection;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.calls.CallPage;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.RowPage;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.LogText;
 
 /**
  * Lists or cancels stored calls for one request of an operator, whose steps run one after the

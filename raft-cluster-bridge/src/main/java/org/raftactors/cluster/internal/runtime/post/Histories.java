@@ -20,11 +20,11 @@ import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.core.hosted.Id;
 import org.raftactors.internal.commands.history.HistoryPage;
 import org.raftactors.internal.commands.history.ReadHistory;
+import org.raftactors.internal.core.once.Id;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.LoggedIds;
+import org.raftactors.internal.support.monitoring.LoggedIds;
 
 /**
  * Asks the replicas of a partition in turn for a page of a key's history. Thread-safe.

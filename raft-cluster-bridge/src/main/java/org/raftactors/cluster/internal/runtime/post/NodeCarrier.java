@@ -10,28 +10,28 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.internal.client.ClientEngine;
-import org.raftactors.cluster.internal.client.once.HostedEnd;
-import org.raftactors.cluster.internal.client.once.HostedScope;
-import org.raftactors.cluster.internal.client.once.HostedSender;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.Id;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Takes packets to the partitions of one application. Thread-safe.
@@ -45,7 +45,7 @@ import org.raftactors.internal.support.format.Feature;
  */
 record NodeCarrier(
     ClientEngine engine,
-    HostedSender sender,
+    ExactlyOnceSender sender,
     Routes routes,
     BooleanSupplier hasLevel,
     BooleanSupplier clusterIsEven,
@@ -167,7 +167,8 @@ record NodeCarrier(
           .thenApply(
               answer -> lettersOf(answer.resultOrThrow()).isEmpty() ? Post.MISFIT : Post.DONE);
     }
-    HostedScope scope = named == null ? HostedScope.BY_KEY : new HostedScope(named, List.of());
+    ExactlyOnceScope scope =
+        named == null ? ExactlyOnceScope.BY_KEY : new ExactlyOnceScope(named, List.of());
     Id id = packet.kind() == Packet.Kind.RESET ? randomId() : null;
     return engine
         .submit(
@@ -175,8 +176,8 @@ record NodeCarrier(
             scope,
             keys ->
                 id == null
-                    ? new HostedEntry.Plain(keys.position(key), body)
-                    : new HostedEntry.Once(
+                    ? new ExactlyOnceEntry.Plain(keys.position(key), body)
+                    : new ExactlyOnceEntry.Once(
                         keys.position(key), id, 0, 12 * DEADLINE.toMillis(), body),
             packet.size() + body.commands().stream().mapToInt(each -> each.length()).sum(),
             DEADLINE,
@@ -189,10 +190,11 @@ record NodeCarrier(
         engine.process().secureRandom().nextLong(), engine.process().secureRandom().nextLong());
   }
 
-  private static int verdictOf(HostedEnd end) {
-    if (end instanceof HostedEnd.Answered answer && answer.outcome().result() != null) {
+  private static int verdictOf(ExactlyOnceEnd end) {
+    if (end instanceof ExactlyOnceEnd.Answered answer && answer.outcome().result() != null) {
       return Post.verdictOf(answer.outcome().result());
-    } else if (end instanceof HostedEnd.Unanswered none && none.result() instanceof Rejection no) {
+    } else if (end instanceof ExactlyOnceEnd.Unanswered none
+        && none.result() instanceof Rejection no) {
       throw new Declined(no.cause());
     }
     throw new IllegalStateException("the outcome is not known: " + end);

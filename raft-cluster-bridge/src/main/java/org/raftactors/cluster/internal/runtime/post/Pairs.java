@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.raftactors.KeyRange;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.core.hosted.Body;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
-import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Packet.Kind;
 import org.raftactors.internal.support.format.Feature;
 
 /** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */

@@ -18,10 +18,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.cluster.StalledPair;
-import org.raftactors.cluster.StalledPairPage;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.core.post.Letter;
-import org.raftactors.core.post.Packet;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * Counts all stalled pairs, and keeps one page of them. Pages divide the pairs by a hash of their

@@ -34,11 +34,11 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.KeyTraffic;
-import org.raftactors.monitoring.ProjectionDelays;
-import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -35,7 +35,7 @@ import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeSecurity;
 
 /** A cluster as a process without replicas sees it, with that process's clients. Thread-safe. */
 public final class RemoteCluster {

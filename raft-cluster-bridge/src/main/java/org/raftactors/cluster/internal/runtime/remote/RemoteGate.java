@@ -6,16 +6,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.runtime.state.MapMessage.Permission;
 import org.raftactors.internal.support.format.Feature;
 
 /**
- * The gate for hosted requests of a client without a replica. The client's map tells whether the
- * format level suffices. If it does not, a node is asked to raise the level. Thread-safe.
+ * The gate for exactly-once requests of a client without a replica. The client's map tells whether
+ * the format level suffices. If it does not, a node is asked to raise the level. Thread-safe.
  */
-final class RemoteGate implements HostedGate {
+final class RemoteGate implements ExactlyOnceGate {
 
   /** The time for which a node's answer counts. It is renewed after half of this time. */
   static final long VALID = Duration.ofSeconds(2).toNanos();

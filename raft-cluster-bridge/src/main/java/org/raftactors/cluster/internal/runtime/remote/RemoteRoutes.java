@@ -34,7 +34,7 @@ import org.raftactors.cluster.internal.runtime.state.ClusterPath;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.security.NodeDirectory;
+import org.raftactors.internal.support.security.NodeDirectory;
 
 /**
  * The ways from a process without replicas to the replicas of a cluster. The {@link Prober} writes,

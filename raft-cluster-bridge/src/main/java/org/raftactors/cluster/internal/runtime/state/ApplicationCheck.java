@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftApplication;
-import org.raftactors.codec.bounded.CodecCalls;
-import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * Notices a client that was made for an application which its node was not started with. Programs

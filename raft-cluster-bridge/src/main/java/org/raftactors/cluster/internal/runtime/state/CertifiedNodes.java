@@ -15,9 +15,9 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.security.NodeDirectory;
-import org.raftactors.security.NodeSecurity;
-import org.raftactors.security.NodeTls;
+import org.raftactors.internal.support.security.NodeDirectory;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeTls;
 
 /**
  * Tells TLS which node belongs at an address and to a replica, by the map. For any thread.

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RejectCause;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
@@ -21,9 +21,9 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.KeyTraffic;
-import org.raftactors.monitoring.ProjectionDelays;
 
 /**
  * A node's answers to clients without a replica. It keeps only the addresses of the latest probes,
@@ -161,7 +161,7 @@ final class ClientDesk {
     if (request.level() > 0) {
       levels.askFor(request.level());
     } else {
-      HostedGate gate = request.owners() ? levels.forOwners() : levels;
+      ExactlyOnceGate gate = request.owners() ? levels.forOwners() : levels;
       boolean open = gate.isOpen() && !gate.admitsOwners();
       request
           .replyTo()

@@ -4,7 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.pekko.SystemAlias;
+import org.raftactors.cluster.internal.support.pekko.SystemAlias;
 import org.raftactors.internal.network.remoting.RequestRelay;
 
 /**

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.MappedNode;
@@ -14,6 +13,7 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.DeferredStart;
 
 /**
  * The replicas on this node that start when they are needed: waiting, then starting until they have

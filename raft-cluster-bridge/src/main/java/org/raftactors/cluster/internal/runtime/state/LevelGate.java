@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
@@ -36,7 +36,7 @@ import org.raftactors.internal.support.format.Feature;
  * share it until it expires, fires or is replaced. From level 4 on, a pending timer can also be
  * cancelled while its partition is at the limit for request ids.
  */
-public final class LevelGate implements HostedGate {
+public final class LevelGate implements ExactlyOnceGate {
 
   /** Time for one step, and for the first hello of a node whose level is not known. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -85,7 +85,7 @@ public final class LevelGate implements HostedGate {
     }
   }
 
-  boolean wasRestoredHosted(PartitionId partition) {
+  boolean wasRestoredWithExactlyOnceState(PartitionId partition) {
     RestoredAt at = restored.get(partition.value());
     return at != null && at.hosted();
   }
@@ -166,7 +166,7 @@ public final class LevelGate implements HostedGate {
   }
 
   /** Returns the gate for request ids and timers. */
-  public HostedGate forOwners() {
+  public ExactlyOnceGate forOwners() {
     return owners;
   }
 
@@ -176,7 +176,7 @@ public final class LevelGate implements HostedGate {
    * until it is raised. If a node does not, or the system partition does not answer soon, they go
    * on in an older format.
    */
-  private final class Owners implements HostedGate {
+  private final class Owners implements ExactlyOnceGate {
     private OptionalLong raisingSince = OptionalLong.empty();
 
     @Override

@@ -17,7 +17,7 @@ import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.runtime.state.MapMessage.Part;
 import org.raftactors.cluster.internal.runtime.state.MapMessage.Request;
-import org.raftactors.core.step.StepBound;
+import org.raftactors.internal.core.step.StepBound;
 
 /**
  * Fetches the map for this node's clients while its replica of the system partition lags, and hands

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.internal.support.monitoring.ProjectionDelays;
 
 /**
  * Messages by which a node, or a client without a replica, fetches the cluster's map from a node, a
@@ -98,9 +98,9 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
   /**
    * Asks a node to raise the cluster's format level as it would for a client of its own.
    *
-   * @param owners true for request ids and timers, and false for the other hosted requests
-   * @param level zero for hosted requests. Otherwise the level that another feature asks for, which
-   *     gets no answer, and is sent only if an {@link Introduction} has called it reachable
+   * @param owners true for request ids and timers, and false for the other exactly-once requests
+   * @param level zero for exactly-once requests. Otherwise the level that another feature asks for,
+   *     which gets no answer, and is sent only if an {@link Introduction} has called it reachable
    */
   record Raise(
       String cluster,

@@ -12,7 +12,7 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.codec.KeyedCodec;
+import org.raftactors.internal.support.codec.bounded.KeyedCodec;
 
 /** The applications that a node was started with. Immutable. */
 public final class NodeApplications {

@@ -200,7 +200,8 @@ public sealed interface NodeCommand {
    * @param left true if the node has left the cluster for good
    * @param refused true if it will never be taken in as it is
    * @param text reason why it is not taken in, and what to do; empty if it is
-   * @param reason name of a {@link org.raftactors.cluster.JoinRefusal}, if it is refused
+   * @param reason name of a {@link org.raftactors.cluster.internal.map.system.JoinRefusal}, if it
+   *     is refused
    */
   record JoinAnswer(
       int version,

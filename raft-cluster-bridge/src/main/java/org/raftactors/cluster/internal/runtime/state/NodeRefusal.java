@@ -1,7 +1,7 @@
 package org.raftactors.cluster.internal.runtime.state;
 
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.JoinRefusal;
+import org.raftactors.cluster.internal.map.system.JoinRefusal;
 
 /**
  * The reason why a node must not take part in its cluster.

@@ -20,7 +20,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
@@ -36,6 +35,7 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** State of the node, as its actor shows it to other threads. */
 public final class NodeState {

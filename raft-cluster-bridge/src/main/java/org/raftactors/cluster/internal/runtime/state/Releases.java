@@ -220,7 +220,7 @@ public final class Releases {
         : RejectCause.LEVEL_NOT_RAISED;
   }
 
-  /** The gate that hosted entries pass once all releases know them. */
+  /** The gate that exactly-once entries pass once all releases know them. */
   public LevelGate gate() {
     return gate;
   }

@@ -9,22 +9,22 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.DeferredStart;
 import org.raftactors.KeyRange;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.internal.actor.lookup.DeferredStart;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
+import org.raftactors.internal.core.sleep.SleepWatch;
 import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * References to the replicas on other nodes. Each is made when its partition is first asked for,
@@ -201,12 +201,12 @@ public final class ReplicaRefs {
     }
 
     @Override
-    public boolean beganWithHostedState() {
-      return state.releases().gate().wasRestoredHosted(partition);
+    public boolean beganWithExactlyOnceState() {
+      return state.releases().gate().wasRestoredWithExactlyOnceState(partition);
     }
 
     @Override
-    public void holdsHostedState() {
+    public void holdsExactlyOnceState() {
       state.releases().gate().dataNeeds(Feature.HOSTED_ENTRIES);
     }
 

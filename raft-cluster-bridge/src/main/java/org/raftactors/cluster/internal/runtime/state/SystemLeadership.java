@@ -2,9 +2,9 @@ package org.raftactors.cluster.internal.runtime.state;
 
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.core.Role;
-import org.raftactors.monitoring.Monitor;
+import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
  * Tells a controller whether this node leads the system partition. Neither answer is a proof, since

@@ -1,8 +1,8 @@
 package org.raftactors.cluster.internal.support.disk;
 
 import java.time.Duration;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
 
 /**
  * Judges the disk of this node by the figures of its store, and asks for a write when those figures

@@ -2,9 +2,9 @@ package org.raftactors.cluster.internal.support.environment;
 
 import java.nio.file.Path;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
 
 /**
  * Every way in which a node reaches its store, apart from the plugins of Pekko Persistence, which

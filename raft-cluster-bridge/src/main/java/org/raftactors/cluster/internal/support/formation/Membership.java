@@ -16,7 +16,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Subscribe;
-import org.raftactors.cluster.pekko.QuickFailureDetector;
+import org.raftactors.cluster.internal.support.pekko.QuickFailureDetector;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /** The calls that a node makes to Pekko Cluster. A simulation replaces them by a model. */

@@ -19,10 +19,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Kind;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Kind;
-import org.raftactors.monitoring.LastingProblems.Problem;
 import org.slf4j.Logger;
 
 /** Reports the host names of nodes that do not resolve. Nothing of it is durable. */

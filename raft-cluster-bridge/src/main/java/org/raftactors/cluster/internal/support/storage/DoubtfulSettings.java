@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.raftactors.backup.DoubtfulPlaces;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
+import org.raftactors.internal.commands.backup.DoubtfulPlaces;
+import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.internal.support.settings.SettingNames;
-import org.raftactors.monitoring.LogText;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import org.raftactors.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /**
  * The place where a backup waits for the first start of a node: a directory with its file. The file

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.raftactors.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /**
  * Keeps a node from beginning an empty cluster after the restore of its backup has failed.

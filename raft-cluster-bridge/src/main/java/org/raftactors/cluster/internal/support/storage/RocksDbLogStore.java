@@ -16,8 +16,8 @@ import org.raftactors.cluster.internal.support.environment.NodeStores;
 import org.raftactors.cluster.internal.support.environment.StoreCleanup;
 import org.raftactors.internal.support.util.KeptJournals;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
 
 /** Services of a node's RocksDB store to the replicas whose logs are in it. */
 public final class RocksDbLogStore implements KeptJournals {

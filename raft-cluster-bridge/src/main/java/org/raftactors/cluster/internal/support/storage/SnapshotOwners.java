@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.snapshot.ReadOnlySnapshots;
+import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
 
 /**
  * Finds replicas by their directories for snapshots. A replica has such a directory before it has a

@@ -9,8 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.NodeStartException;
+import org.raftactors.internal.commands.backup.BackupFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.internal.support.util.PosixFiles;
-import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.LocalSnapshotStore;
-import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.UnusableSnapshotException;
 
 /**
  * A node's copies of the sources of merges, in a directory that is made with the first of them. A

@@ -1,10 +1,10 @@
 package org.raftactors.cluster.internal.client.plain;
 
 import java.util.concurrent.CompletableFuture;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A proposal that keeps its outcome for a test. */
 public final class AwaitedProposal extends PendingProposal {

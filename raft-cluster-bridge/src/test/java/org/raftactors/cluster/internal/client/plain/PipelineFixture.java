@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
@@ -22,8 +21,9 @@ import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A pipeline, what it wants done as text, and a clock. */
 public abstract class PipelineFixture {

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
@@ -21,8 +20,9 @@ import org.raftactors.ProposalResult.Unknown;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** A random life of a pipeline, with what must hold in it. */
 final class PipelineSchedule implements PipelineEffects {

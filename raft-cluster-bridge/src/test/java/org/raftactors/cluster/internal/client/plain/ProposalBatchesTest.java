@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.raftactors.KeySpace;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.ProposalResult.Unknown;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** Proposals that leave in one message, and the effects of its answers. */
 class ProposalBatchesTest extends PipelineFixture {

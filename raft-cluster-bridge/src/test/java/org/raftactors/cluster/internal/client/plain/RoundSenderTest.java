@@ -29,8 +29,8 @@ import org.raftactors.cluster.internal.map.system.PlainMaps;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
-import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.clientlink.LeaderNews;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 

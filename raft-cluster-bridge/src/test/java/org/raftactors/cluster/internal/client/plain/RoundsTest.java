@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.core.log.Payload;
+import org.raftactors.internal.core.log.Payload;
 
 class RoundsTest {
 

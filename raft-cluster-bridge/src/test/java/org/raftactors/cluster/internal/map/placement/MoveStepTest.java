@@ -26,8 +26,8 @@ import org.raftactors.cluster.internal.map.system.Sights;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.TestMap;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /** Moves from their begin to their end, with five nodes of which three begin. */
 class MoveStepTest {

@@ -13,7 +13,7 @@ import org.raftactors.CborCodec;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.placement.NodeReport.Figures;
 import org.raftactors.cluster.internal.map.system.Fleet;
-import org.raftactors.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 class ReportsTest {
   private final Fleet fleet = new Fleet(2, "", "");

@@ -24,8 +24,8 @@ import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.map.system.SealedState;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
-import org.raftactors.monitoring.KeyTraffic;
-import org.raftactors.monitoring.StateSize;
+import org.raftactors.internal.support.monitoring.KeyTraffic;
+import org.raftactors.internal.support.monitoring.StateSize;
 
 /** Hours of a cluster with the default thresholds, in rounds of ten seconds. */
 class ReshapeAdvisorTest {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.util.KeySpace;
 
 class ClusterMapTest {
 

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.placement.MoveStep;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Configuration;
 
 /**
  * Configurations of a partition as its leaders append, commit and lose them: voters change through

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
@@ -28,6 +27,7 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
 import org.raftactors.cluster.internal.operations.partitions.Wish;
 import org.raftactors.cluster.internal.operations.partitions.Wishes;
 import org.raftactors.cluster.internal.support.settings.MoveLimits;
+import org.raftactors.internal.commands.backup.BackupLayout;
 
 /** The pure rules that create, place and remove named applications. */
 class NamedApplicationRulesTest {

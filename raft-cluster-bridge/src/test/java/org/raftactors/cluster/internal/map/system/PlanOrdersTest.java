@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.placement.Planner;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.membership.Fence;
 
 /**
  * Every order in which the steps of one plan can take effect. A controller may combine any earlier

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.internal.map.system.Plan.Phase;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.reshape.Attachment;
-import org.raftactors.core.reshape.FenceChange;
-import org.raftactors.core.reshape.Span;
+import org.raftactors.internal.core.reshape.Attachment;
+import org.raftactors.internal.core.reshape.FenceChange;
+import org.raftactors.internal.core.reshape.Span;
 
 /** Conditions that a plan waits for. {@link PlanOrdersTest} has the orders of its steps. */
 class PlanStepTest {

@@ -25,7 +25,7 @@ import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.SnapshotEffort;
+import org.raftactors.internal.support.monitoring.SnapshotEffort;
 
 /** Plans that could not end are refused or not begun, and those that are open have a way out. */
 class WaysBackTest {

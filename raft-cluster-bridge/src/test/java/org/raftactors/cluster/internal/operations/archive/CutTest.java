@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.archive.LogEnd;
 import org.raftactors.internal.commands.archive.WriteGate;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
 
 class CutTest {
 

@@ -14,12 +14,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
-import org.raftactors.codec.EntryPages;
-import org.raftactors.core.log.EntryKind;
-import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.Payload;
 import org.raftactors.internal.commands.archive.Page;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.support.codec.EntryPages;
 import org.raftactors.internal.support.util.Hashes;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.backup.VersionedStore;
+import org.raftactors.internal.commands.backup.VersionedStore;
 
 class PointerWriterTest {
 

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.map.system.ReshapedMaps;
-import org.raftactors.core.membership.Fence;
+import org.raftactors.internal.commands.backup.BackupLayout;
+import org.raftactors.internal.core.membership.Fence;
 
 class CoverageTest {
 

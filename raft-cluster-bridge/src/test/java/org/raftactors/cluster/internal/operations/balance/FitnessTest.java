@@ -10,18 +10,18 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.support.settings.Roster;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
-import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.core.Vitals;
+import org.raftactors.internal.support.monitoring.ReplicaSample;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.monitoring.ReplicaSample;
 
 class FitnessTest {
   private static final long SECOND = BalanceModel.SECOND;

@@ -9,10 +9,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.internal.map.placement.MoveStep;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 /** The pace of a move, in ticks. */

@@ -30,6 +30,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.Intent;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
@@ -48,9 +49,8 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartition;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;
 import org.raftactors.cluster.internal.runtime.state.Founders;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.util.KeptJournals;
 
 /**

@@ -19,7 +19,6 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
-import org.raftactors.cluster.PartitionEvent;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;

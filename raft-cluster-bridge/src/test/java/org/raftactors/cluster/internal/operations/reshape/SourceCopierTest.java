@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.SnapshotSettings;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.internal.operations.backup.LendingMessage;
 import org.raftactors.cluster.internal.operations.backup.Loan;
@@ -35,16 +34,17 @@ import org.raftactors.cluster.internal.operations.backup.SnapshotLender;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.cluster.internal.support.storage.StagedFiles;
-import org.raftactors.core.log.LogPosition;
-import org.raftactors.core.log.SnapshotBase;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
+import org.raftactors.internal.commands.snapshot.Snapshots;
+import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotLimits;
-import org.raftactors.snapshot.Snapshots;
+import org.raftactors.internal.support.settings.SnapshotSettings;
 
 class SourceCopierTest {
 

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
@@ -24,13 +25,12 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.hosting.MergeWatch.Verdict;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.reshape.Birth;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotHeader;
 
 /** Plans that meet a state machine which is out of order for a while. */
 class TroubledPlansTest {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.core.Role;
+import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 class LeaderSightingsTest {

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.Genesis;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 
 class MajorityTest {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.internal.runtime.explain.ServiceFacts.Period;
-import org.raftactors.monitoring.Histogram.Bucket;
+import org.raftactors.internal.support.monitoring.Histogram.Bucket;
 
 class RecentRequestsTest {
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.fixtures.Ports;
-import org.raftactors.cluster.node.NodeActor;
-import org.raftactors.cluster.node.TestNode;
+import org.raftactors.cluster.internal.node.NodeActor;
+import org.raftactors.cluster.internal.node.TestNode;
 import org.slf4j.LoggerFactory;
 
 /** A replica that hangs for long must not fill the log. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.internal.runtime.explain.NodeAnswer.Kind;
 
 /** What a node has not told counts against nobody. */

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
 import org.raftactors.codec.CodecException;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;

@@ -19,19 +19,17 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Explanation;
-import org.raftactors.cluster.Finding;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
 import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.explain.NodeAnswer.Kind;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.internal.support.monitoring.WriteAlarms;
 
 /** Findings for states that are hard to hold still in a real cluster, and their absence. */
 class DiagnosisTest {

@@ -10,10 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.LastingProblems.Kind;
-import org.raftactors.monitoring.LastingProblems.Problem;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems.Kind;
+import org.raftactors.internal.support.monitoring.LastingProblems.Problem;
 
 class LastingRulesTest {
 

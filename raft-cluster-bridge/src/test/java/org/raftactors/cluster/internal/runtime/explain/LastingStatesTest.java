@@ -9,16 +9,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
 import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
-import org.raftactors.core.MachineCondition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.support.format.Feature;
-import org.raftactors.monitoring.Setbacks;
+import org.raftactors.internal.support.monitoring.Setbacks;
 
 /** A state that does not end by itself has a finding, and no finding tells the operator to wait. */
 class LastingStatesTest {

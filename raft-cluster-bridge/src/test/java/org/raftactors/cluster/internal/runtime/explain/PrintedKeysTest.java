@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.internal.support.monitoring.LogText;
 
 /** A finding never offers a part of a key as the key. */
 class PrintedKeysTest {

@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionStatus.State;
-import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.PlanWait;
-import org.raftactors.monitoring.FailureCode;
-import org.raftactors.monitoring.FailurePhrases;
+import org.raftactors.internal.support.monitoring.FailureCode;
+import org.raftactors.internal.support.monitoring.FailurePhrases;
 
 /** Remedies go by the values that a node sends, and by its phrases only if it sends no values. */
 class ReasonsAsValuesTest {

@@ -10,16 +10,15 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.cluster.Explanation;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.support.settings.Roster;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.monitoring.LastingProblems;
-import org.raftactors.monitoring.Setbacks;
+import org.raftactors.internal.core.MachineCondition;
+import org.raftactors.internal.support.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.Setbacks;
 
 /**
  * Answers of three nodes, as n1 got them. All is well, and n1 leads, until a test says otherwise.

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.DeferredStart;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StartReplica;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -29,11 +28,12 @@ import org.raftactors.cluster.internal.operations.status.Health;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.Role;
-import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.DeferredStart;
+import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.StartReplica;
 
 /** Node n1 of three, with 300 partitions and two starts in each interval. */
 class BackgroundStartsTest {

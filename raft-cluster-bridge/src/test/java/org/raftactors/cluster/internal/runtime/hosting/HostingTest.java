@@ -29,7 +29,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
@@ -52,14 +51,15 @@ import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.ReplicaRefs;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.membership.Configuration;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
+import org.raftactors.internal.commands.snapshot.SnapshotHeader;
+import org.raftactors.internal.commands.snapshot.SnapshotInfo;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.snapshot.SnapshotHeader;
-import org.raftactors.snapshot.SnapshotInfo;
 
 /** The replicas on node n1, which are dummies, while the map changes. */
 class HostingTest {

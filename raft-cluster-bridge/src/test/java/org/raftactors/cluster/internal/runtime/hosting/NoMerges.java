@@ -2,8 +2,8 @@ package org.raftactors.cluster.internal.runtime.hosting;
 
 import java.util.Optional;
 import org.raftactors.PartitionId;
-import org.raftactors.core.membership.Fence;
 import org.raftactors.internal.commands.reshape.MergeSource;
+import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** A node that never takes part in a merge. */

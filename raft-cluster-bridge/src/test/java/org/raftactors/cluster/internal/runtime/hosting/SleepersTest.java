@@ -13,11 +13,11 @@ import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.cluster.internal.support.settings.SleepSettings;
-import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.Asleep;
-import org.raftactors.core.sleep.SleepWatch;
-import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.core.sleep.Asleep;
+import org.raftactors.internal.core.sleep.SleepWatch;
+import org.raftactors.internal.core.sleep.WakeCause;
 
 /** Three nodes without actors, whose 600 partitions sleep under leaders on n1. */
 class SleepersTest {

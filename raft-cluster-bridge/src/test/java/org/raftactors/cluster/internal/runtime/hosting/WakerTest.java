@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collections;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.raftactors.core.Role;
+import org.raftactors.Role;
 
 class WakerTest {
 

@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.Role;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.map.placement.Planner;
@@ -16,7 +17,6 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.internal.client.once.HostedGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
@@ -29,7 +29,7 @@ class LevelGateTest {
   private final Releases releases = new Releases(new NodeId("n1"), () -> 0);
   private final AtomicLong nanos = new AtomicLong();
   private final LevelGate gate = new LevelGate(releases, nanos::get);
-  private final HostedGate owners = gate.forOwners();
+  private final ExactlyOnceGate owners = gate.forOwners();
   private boolean systemAnswers = true;
   private ClusterMap map =
       ClusterMap.initial(
@@ -57,7 +57,7 @@ class LevelGateTest {
   }
 
   /** Does what a waiting request does, and tells whether the gate has opened. */
-  private static boolean passes(HostedGate gate) {
+  private static boolean passes(ExactlyOnceGate gate) {
     for (int look = 0; look < 5 && !gate.isOpen(); look++) {
       assertThat(gate.ask()).isEmpty();
     }
@@ -172,7 +172,7 @@ class LevelGateTest {
   }
 
   @Test
-  void restoredHostedState_keepsOlderNodesOut_beforeTheLevelIsRaised() {
+  void restoredExactlyOnceState_keepsOlderNodesOut_beforeTheLevelIsRaised() {
     gate.restored(Map.of(1L, new RestoredAt(7, 2)));
     assertThat(gate.keepsOut("n3", Feature.MEMBER_CHANGES.level())).isEmpty();
 

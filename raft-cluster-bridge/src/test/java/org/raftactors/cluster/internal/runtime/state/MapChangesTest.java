@@ -12,10 +12,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.raftactors.BatchResults;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
@@ -30,6 +28,8 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ProposeBatch;
 
 class MapChangesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.StorePressure;
-import org.raftactors.persistence.rocksdb.WriteTimes;
+import org.raftactors.persistence.rocksdb.internal.RocksDbCounters;
+import org.raftactors.persistence.rocksdb.internal.WriteTimes;
 
 class OwnDiskTest {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.internal.support.monitoring.LastingProblems;
 
 @Tag("long")
 class NameWatchTest {

@@ -41,7 +41,7 @@ import org.raftactors.cluster.internal.support.settings.NodePlugins;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.raftactors.persistence.rocksdb.RocksDbWriteHints;
+import org.raftactors.persistence.rocksdb.internal.RocksDbWriteHints;
 
 /** Answers of a node's store to replicas, asked with journals that are really damaged. */
 class RocksDbLogStoreTest {

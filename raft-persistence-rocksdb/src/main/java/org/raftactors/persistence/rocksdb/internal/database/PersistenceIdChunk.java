@@ -2,9 +2,9 @@ package org.raftactors.persistence.rocksdb.internal.database;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
 import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;

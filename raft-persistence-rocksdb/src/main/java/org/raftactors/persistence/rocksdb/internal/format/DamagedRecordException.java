@@ -2,7 +2,6 @@ package org.raftactors.persistence.rocksdb.internal.format;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 
 /** A record that cannot be read; who reads it adds the directory and the key. */

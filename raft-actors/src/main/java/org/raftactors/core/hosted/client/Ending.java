@@ -1,9 +1,0 @@
-package org.raftactors.core.hosted.client;
-
-/** The end of a request that has no result. */
-public enum Ending {
-  /** No copy was applied, and none will be. */
-  REFUSED,
-  /** A copy may have been applied, or may still be. */
-  IN_DOUBT
-}

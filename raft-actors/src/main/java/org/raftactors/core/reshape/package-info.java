@@ -1,7 +1,0 @@
-/** Splits and merges as the log of a partition states them. */
-@InternalApi
-@NullMarked
-package org.raftactors.core.reshape;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,297 @@
+package org.raftactors.internal.actor.intake;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
+import org.raftactors.Role;
+import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.ShellMessage;
+import org.raftactors.internal.actor.machine.answering.CoreAnswers;
+import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
+import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
+import org.raftactors.internal.actor.machine.applying.CommandCheck;
+import org.raftactors.internal.actor.machine.host.Incarnation;
+import org.raftactors.internal.commands.post.IdLifetime;
+import org.raftactors.internal.core.Proposal;
+import org.raftactors.internal.core.RaftCore;
+import org.raftactors.internal.core.Refusal;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Envelope;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.StoredIds;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
+
+/**
+ * Takes exactly-once requests in. A leader looks at each first: what no replica could apply, or
+ * what would have no effect, stays out of the log. Belongs to one incarnation; keeps nothing
+ * durable.
+ */
+final class ExactlyOnceIntake {
+  private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final ReplicaMonitor monitor;
+  private final RaftCore core;
+  private final CoreAnswers answers;
+  private final ProposalIntake plain;
+  private final TicketCommits commits;
+  private final TableAdmission admission;
+  private final CommandCheck check;
+  private final RecordingMode recording;
+  private final IdLifetime lifetime;
+
+  /** Null while no session writes here. */
+  private @Nullable TakenNumbers numbers;
+
+  private long numbersUsedAt;
+  private boolean takesBatches;
+  private OptionalLong firstRefusedAt = OptionalLong.empty();
+
+  ExactlyOnceIntake(
+      Incarnation<?, ?, ?> incarnation,
+      RaftCore core,
+      CoreAnswers answers,
+      ProposalIntake plain,
+      TicketCommits commits,
+      TableAdmission admission,
+      RecordingMode recording,
+      IdLifetime lifetime) {
+    this.lifetime = lifetime;
+    this.recording = recording;
+    this.blueprint = incarnation.blueprint();
+    this.monitor = incarnation.monitor();
+    this.core = core;
+    this.answers = answers;
+    this.plain = plain;
+    this.commits = commits;
+    this.admission = admission;
+    this.check = plain.commandCheck;
+  }
+
+  void takeBatches(boolean takes) {
+    takesBatches = takes;
+  }
+
+  void propose(ProposeExactlyOnce batch, long now) {
+    if (plain.isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
+      return;
+    }
+    if (core.role() == Role.LEADER && !isAdmitted(blueprint, core)) {
+      warnIfRefusalLasts(now);
+      monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
+      CoreAnswers.rejectAll(
+          batch, CoreAnswers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
+    } else if (!plain.refusesForSpace(core, batch, now)) {
+      Sorting sorting = new Sorting(batch, admission.isFull(now), now);
+      for (int place = 0; place < batch.requests().size(); place++) {
+        sorting.sort(place);
+      }
+      sorting.finish();
+    }
+  }
+
+  /** A node's replica may learn of the raised format level a moment after the client does. */
+  private void warnIfRefusalLasts(long now) {
+    if (firstRefusedAt.isEmpty()) {
+      firstRefusedAt = OptionalLong.of(now);
+    } else if (now - firstRefusedAt.getAsLong()
+        > 2 * blueprint.settings().core().electionTimeoutMax()) {
+      monitor
+          .failures()
+          .warn(
+              "{} refuses sessions, request ids, tickets and timers until all replicas are known to"
+                  + " read them. Without a node, say so by raft-actors.partition.hosted-entries ="
+                  + " on",
+              blueprint.label());
+    }
+  }
+
+  /** Goes on with the requests that have waited because of a full budget. */
+  void lookedUp(ShellMessage.Known known, long now) {
+    TableAdmission.Requests admitted = admission.answered(known, now);
+    if (admitted != null && !admitted.places().isEmpty()) {
+      Sorting sorting = new Sorting(admitted.batch(), false, now);
+      admitted.places().forEach(sorting::sort);
+      sorting.finish();
+    }
+  }
+
+  static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint, RaftCore core) {
+    return blueprint.settings().hostedEntries()
+        || core.evaluatesProposals()
+        || blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES);
+  }
+
+  private boolean refusesBatch(ExactlyOnceEntry entry) {
+    boolean refuses = !takesBatches && entry.body().commands().size() > 1;
+    if (refuses) {
+      monitor
+          .failures()
+          .error(
+              "{} refuses atomic batches: a crash could leave a part of one in the storage of its"
+                  + " state machine. If that makes only whole entries durable, return true from"
+                  + " StateMachine.supportsAtomicBatches()",
+              blueprint.label());
+    }
+    return refuses;
+  }
+
+  /** Forgets the lanes when leadership ends, and when sessions have fallen silent. */
+  void stepEnded(long now) {
+    TakenNumbers taken = numbers;
+    if (taken != null) {
+      taken.keepBetween(core.appliedIndex(), core.lastProposedIndex());
+      boolean silent = now - numbersUsedAt > blueprint.settings().core().electionTimeoutMax();
+      if (core.role() != Role.LEADER || (silent && taken.isIdle())) {
+        numbers = null;
+      }
+    }
+  }
+
+  private TakenNumbers numbers(long now) {
+    numbersUsedAt = now;
+    if (numbers == null) {
+      numbers = new TakenNumbers();
+    }
+    return numbers;
+  }
+
+  /** Sorts the requests of one message into those for the core and those refused here. */
+  private final class Sorting {
+    private final ProposeExactlyOnce batch;
+    private final long now;
+    private final List<Proposal> proposals = new ArrayList<>();
+    private final ProposalAnswers refusals = new ProposalAnswers();
+    private final List<Integer> toLookUp = new ArrayList<>();
+    private final boolean budgetIsFull;
+    private boolean refusesAll;
+    private long bytes;
+
+    Sorting(ProposeExactlyOnce batch, boolean budgetIsFull, long now) {
+      this.batch = batch;
+      this.budgetIsFull = budgetIsFull;
+      this.refusesAll = !core.latestFence().admits(batch.generation());
+      this.now = now;
+    }
+
+    void sort(int place) {
+      Payload request = batch.requests().get(place);
+      if (check.isTooLarge(request)) {
+        refuse(place, Refusal.TOO_LARGE);
+      } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
+        refusesAll = true;
+        add(place, request, null); // the core tells why
+      } else {
+        lookAt(place, request);
+      }
+    }
+
+    void finish() {
+      if (!toLookUp.isEmpty() && admission.canAsk(toLookUp.size())) {
+        admission.ask(new TableAdmission.Requests(batch, toLookUp));
+      } else {
+        toLookUp.forEach(place -> refuse(place, Refusal.OVERLOADED));
+      }
+      refusals.flush();
+      core.proposeAll(proposals, now);
+    }
+
+    private void lookAt(int place, Payload request) {
+      ExactlyOnceEntry entry = check.readExactlyOnceEntry(request, batch.replyTo());
+      if (entry == null || isQuiet(request, entry)) {
+        refuse(
+            place,
+            request.isIntact() ? RejectCause.REQUEST_MALFORMED : RejectCause.COMMAND_DAMAGED,
+            Duration.ZERO);
+      } else if (refusesBatch(entry)) {
+        refuse(place, RejectCause.BATCH_UNSUPPORTED, Duration.ZERO);
+      } else if (budgetIsFull && entry instanceof ExactlyOnceEntry.Open) {
+        refusals.tell(new ExactlyOnceRequest(batch, place, null), admission.refusal(now));
+      } else if (budgetIsFull
+          && TableAdmission.mayAdd(entry)
+          && !(recording.keepsIdsInRows() && StoredIds.covers(entry))) {
+        toLookUp.add(place);
+      } else if (entry instanceof ExactlyOnceEntry.Decide decision && decision.commit()) {
+        if (!commits.begin(new ExactlyOnceRequest(batch, place, null), decision)) {
+          refuse(place, Refusal.OVERLOADED);
+        }
+      } else if (entry instanceof ExactlyOnceEntry.Numbered numbered && !entry.body().isEmpty()) {
+        TakenNumbers taken = numbers(now);
+        if (!taken.admits(numbered)) {
+          refuse(place, Refusal.OVERLOADED);
+        } else if (addIfReadable(place, entry)) {
+          taken.took(numbered, core.lastProposedIndex() + proposals.size());
+        }
+      } else if (core.evaluatesProposals() && StoredIds.covers(entry)) {
+        // A retry gets its answer even from a build that cannot read its command.
+        add(place, withLifetime(place, entry), null);
+      } else {
+        addIfReadable(place, entry);
+      }
+    }
+
+    /** Only a leader may say how long its partition was quiet. */
+    private static boolean isQuiet(Payload request, ExactlyOnceEntry entry) {
+      return Envelope.isVersion2(request) && !Envelope.canBeOwned(entry);
+    }
+
+    private boolean addIfReadable(int place, ExactlyOnceEntry entry) {
+      List<Object> commands = check.decode(entry.body(), batch.replyTo());
+      if (commands == null) {
+        refuse(place, RejectCause.COMMAND_UNREADABLE, Duration.ZERO);
+      } else if (!check.fitsTargets(entry.body(), commands)) {
+        refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
+      } else {
+        followMessages(entry.body().packet());
+        add(place, withLifetime(place, entry), commands);
+        return true;
+      }
+      return false;
+    }
+
+    private void followMessages(@Nullable Packet packet) {
+      if (packet != null && packet.kind() == Packet.Kind.DELIVER) {
+        packet.letters().forEach(letter -> core.followMessage(letter.sentAt()));
+      }
+    }
+
+    private Payload withLifetime(int place, ExactlyOnceEntry entry) {
+      Payload request = batch.requests().get(place);
+      if (recording.keepsIdsInRows() && StoredIds.covers(entry)) {
+        return lifetime.prolong(request, (ExactlyOnceEntry.Once) entry);
+      }
+      lifetime.noteOnHeap(entry);
+      return request;
+    }
+
+    private void add(int place, Payload request, @Nullable List<Object> commands) {
+      proposals.add(
+          new Proposal(
+              request,
+              new ExactlyOnceRequest(batch, place, commands),
+              EntryKind.HOSTED,
+              batch.generation()));
+      bytes += request.length();
+    }
+
+    private void refuse(int place, RejectCause cause, Duration retryAfter) {
+      monitor.rejected(cause.reason(), 1);
+      refusals.tell(
+          new ExactlyOnceRequest(batch, place, null),
+          CoreAnswers.rejected(cause, core.leader(), retryAfter));
+    }
+
+    private void refuse(int place, Refusal refusal) {
+      monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
+      refusals.tell(
+          new ExactlyOnceRequest(batch, place, null),
+          answers.rejected(refusal, core.leader(), core.retryAfter()));
+    }
+  }
+}

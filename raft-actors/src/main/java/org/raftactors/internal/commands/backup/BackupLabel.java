@@ -1,0 +1,15 @@
+package org.raftactors.internal.commands.backup;
+
+import java.time.Instant;
+
+/**
+ * Label of a backup, from its header and its trailer.
+ *
+ * @param id the hash of everything in it, as hexadecimal digits: identifies it for good
+ * @param clusterId the cluster that was backed up
+ * @param createdAt time at which the backup began
+ * @param partitions number of partitions in the cluster
+ * @param sizeBytes size of the whole file
+ */
+public record BackupLabel(
+    String id, String clusterId, Instant createdAt, int partitions, long sizeBytes) {}

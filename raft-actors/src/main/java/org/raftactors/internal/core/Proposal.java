@@ -1,0 +1,38 @@
+package org.raftactors.internal.core;
+
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.membership.Fence;
+
+/**
+ * A command that wants to become a log entry, and who waits for its outcome.
+ *
+ * @param payload the encoded command
+ * @param waiter opaque to the core; handed back exactly once, with the outcome or with the entry to
+ *     apply
+ * @param kind of the entry
+ * @param generation of the key range that it was routed by, or {@link Fence#UNFENCED}
+ */
+public record Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
+
+  /**
+   * A proposal that names no generation.
+   *
+   * @param payload the encoded command
+   * @param waiter gets the outcome
+   * @param kind of the entry
+   */
+  public Proposal(Payload payload, Object waiter, EntryKind kind) {
+    this(payload, waiter, kind, Fence.UNFENCED);
+  }
+
+  /**
+   * A plain command.
+   *
+   * @param payload the encoded command
+   * @param waiter gets the outcome
+   */
+  public Proposal(Payload payload, Object waiter) {
+    this(payload, waiter, EntryKind.COMMAND);
+  }
+}

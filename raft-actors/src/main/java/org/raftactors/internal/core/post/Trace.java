@@ -1,0 +1,24 @@
+package org.raftactors.internal.core.post;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Names a sampled span, as the W3C's header {@code traceparent} does. It travels beside a command,
+ * and counts towards no hash, weight or limit.
+ *
+ * @param high the first half of the trace's id
+ * @param low its second half
+ */
+public record Trace(long high, long low, long span, byte flags) {
+
+  public static final int BYTES = 3 * Long.BYTES + 1;
+
+  public static Trace read(byte[] bytes, int offset) {
+    ByteBuffer in = ByteBuffer.wrap(bytes, offset, BYTES);
+    return new Trace(in.getLong(), in.getLong(), in.getLong(), in.get());
+  }
+
+  public byte[] encode() {
+    return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).putLong(span).put(flags).array();
+  }
+}

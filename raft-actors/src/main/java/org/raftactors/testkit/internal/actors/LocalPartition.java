@@ -1,0 +1,323 @@
+package org.raftactors.testkit.internal.actors;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.Codecs;
+import org.raftactors.ReadBack;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.codec.CodecException;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.EntryContext;
+import org.raftactors.internal.actor.machine.host.DecodingFailure;
+import org.raftactors.internal.commands.calls.PendingCall;
+import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.StoredCommands;
+import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.core.log.EntryKind;
+import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
+import org.raftactors.internal.support.memory.HeapShare;
+
+/**
+ * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its
+ * caller decides when messages arrive and when time passes. One thread uses it, and nothing is
+ * durable.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+public final class LocalPartition<C, Q, R> {
+
+  private static final int MOST_MESSAGES = 100_000;
+
+  private final Codecs<C, Q, R> codecs;
+  private final StateMachine<C, Q, R> machine;
+  private final Post post;
+  private final Recorder recorder;
+  private final ValueCheck limits;
+  private final HeapShare memory = HeapShare.of(4 << 20);
+  private long millis;
+  private long index;
+
+  /**
+   * Counts the deliveries since a caller's command or a step in time, to notice an endless
+   * exchange.
+   */
+  private int delivered;
+
+  private @Nullable Letter lastDelivered;
+  private Consumer<byte[]> onChanges = changes -> {};
+
+  /** Drives an empty instance that an {@link OfflineStorage} has made, from a log time on. */
+  public LocalPartition(Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis) {
+    this(codecs, machine, millis, ValueCheck.REFUSE);
+  }
+
+  /** The same with an application's limits of depth and keys. */
+  public LocalPartition(
+      Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis, ValueCheck limits) {
+    this.limits = limits;
+    this.codecs = codecs;
+    this.machine = machine;
+    this.post = OfflineStorage.postOf(machine);
+    this.recorder = OfflineStorage.recorderOf(machine);
+    this.millis = millis;
+    machine.onKeyRange(States.ALL_KEYS);
+  }
+
+  /** Copies the state, the index and the time into an empty instance of another build. */
+  public <C2, Q2, R2> LocalPartition<C2, Q2, R2> copyTo(
+      Codecs<C2, Q2, R2> otherCodecs, StateMachine<C2, Q2, R2> empty) {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    try (SnapshotView view = machine.snapshot()) {
+      view.writeTo(state);
+      empty.restore(new RoundTrip.Kept(index, 1, new ByteArrayInputStream(state.toByteArray())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    var copy = new LocalPartition<>(otherCodecs, empty, millis, limits);
+    copy.index = index;
+    return copy;
+  }
+
+  /** Throws a {@link Mistake} if a node would report that it cannot read a command that waits. */
+  public void checkWaitingCommands() {
+    StoredCommands stored = post.stored();
+    List<StoredCommands.Item> page = stored.after(StoredCommands.start());
+    for (; !page.isEmpty(); page = stored.after(page.get(page.size() - 1).place())) {
+      for (StoredCommands.Item item : page) {
+        Optional<String> cause =
+            DecodingFailure.of(codecs.command(), item).map(DecodingFailure::inFull);
+        if (cause.isPresent()) {
+          throw new Mistake(
+              "the new build cannot read " + item.description().get() + ": " + cause.get(), null);
+        }
+      }
+    }
+  }
+
+  /** Shows the message or scheduled command that has run last. */
+  public String lastDelivered() {
+    return lastDelivered == null ? "none" : CodecCalls.show(commandOf(lastDelivered));
+  }
+
+  public long millis() {
+    return millis;
+  }
+
+  public void advanceTo(long later) {
+    delivered = later > millis ? 0 : delivered;
+    millis = Math.max(millis, later);
+  }
+
+  /** Returns a time before which no scheduled command is due. */
+  public long nextDue() {
+    return post.timetable().nextMillis();
+  }
+
+  /** Runs the command of a caller, which changes nothing if it throws. */
+  public R run(C command) {
+    delivered = 0;
+    String excess = limits.excessOfKey(codecs.keyOfCommand(command).orElse(""));
+    if (excess != null) {
+      throw new CodecException("the key of the command " + excess);
+    }
+    var unused = limits.encode(codecs.command(), command, CodecCalls.MAX_LOCAL_BYTES);
+    R result = evaluate(nextEntry(), ReadBack.encodeExactly(codecs.command(), command));
+    endBatch();
+    return copy(codecs.result(), result);
+  }
+
+  public R query(Q query) {
+    Q asked =
+        decode(codecs.query(), encode(codecs.query(), query, limits, CodecCalls.MAX_LOCAL_BYTES));
+    return copy(codecs.result(), machine.query(asked));
+  }
+
+  /** Returns the waiting messages. Those of one pair of keys are in their order. */
+  public List<Letter> waiting() {
+    List<Letter> letters = new ArrayList<>();
+    Letter after = null;
+    do {
+      Post.Page page = post.scan(States.ALL_KEYS, after, Integer.MAX_VALUE, Long.MAX_VALUE);
+      letters.addAll(page.letters());
+      after = page.last();
+    } while (after != null);
+    return letters;
+  }
+
+  /** Tells whether all earlier messages of the same pair of keys have arrived. */
+  public boolean isNext(Letter letter) {
+    return post.admits(nextEntry(), new Packet(Packet.Kind.DELIVER, List.of(letter)));
+  }
+
+  /** Runs a message that {@link #isNext}. It goes on waiting if it throws. */
+  public R deliver(Letter letter) {
+    if (++delivered > MOST_MESSAGES) {
+      throw new Mistake(
+          "keys send or schedule commands without end: "
+              + MOST_MESSAGES
+              + " have arrived at one instant, and the next is "
+              + CodecCalls.show(commandOf(letter))
+              + ". If it is scheduled for later, compute that time from context.timestamp(). If it"
+              + " is an outcome that calls again, schedule that call for later",
+          null);
+    }
+    lastDelivered = letter;
+    EntryContext entry = nextEntry();
+    Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letter));
+    R result = evaluate((BatchContext) entry.of(body, 0), letter.body());
+    post.apply(entry, new Packet(Packet.Kind.DELIVER, List.of(letter.mark())));
+    post.apply(entry, new Packet(Packet.Kind.SETTLE, List.of(letter.mark())));
+    endBatch();
+    return result;
+  }
+
+  /** Turns the scheduled commands that are due into waiting messages. */
+  public void sendDue() {
+    while (nextDue() <= millis) {
+      for (Letter key : post.timetable().findDue(millis, memory)) {
+        post.apply(nextEntry(), new Packet(Packet.Kind.DUE, List.of(key)));
+        endBatch();
+      }
+    }
+  }
+
+  /** Shows the changes of each command that succeeds from now on. */
+  void onChanges(Consumer<byte[]> listener) {
+    onChanges = listener;
+  }
+
+  /** Shows each call that is made from now on. */
+  void onCall(Consumer<PendingCall> listener) {
+    post.calls()
+        .listen(
+            new StoredCalls.Listener() {
+              @Override
+              public void made(PendingCall call) {
+                listener.accept(call);
+              }
+
+              @Override
+              public void ended(String kind, String id) {}
+
+              @Override
+              public void keyChanged(String key) {}
+
+              @Override
+              public void replaced() {}
+            });
+  }
+
+  /** Returns null if a call has ended. */
+  @Nullable StoredCall find(PendingCall call) {
+    return post.calls().find(call.key(), call.id());
+  }
+
+  TestedCall attemptAt(StoredCall stored) {
+    return TestedCall.of(post.calls().kinds(), stored);
+  }
+
+  TestedCall.Answer run(TestedCall attempt) {
+    return attempt.run(codecs.command());
+  }
+
+  TestedCall.Answer answerOf(
+      TestedCall attempt, @Nullable Object command, @Nullable Throwable failure) {
+    return attempt.answerOf(command, failure, codecs.command(), limits);
+  }
+
+  /** Ends a call by its outcome, which becomes a waiting message, unless the call has ended. */
+  void store(Letter outcome) {
+    Packet packet = new Packet(Packet.Kind.OUTCOME, List.of(outcome));
+    if (Post.take(post, nextEntry(), packet, none -> {}) != Post.DONE) {
+      throw new IllegalStateException("a partition with all keys has refused an outcome");
+    }
+    endBatch();
+  }
+
+  C commandOf(Letter letter) {
+    return decode(codecs.command(), letter.body());
+  }
+
+  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
+  private R evaluate(BatchContext context, byte[] bytes) {
+    C command = decode(codecs.command(), bytes);
+    Changes changes = new Changes();
+    Recorder.Draft draft = recorder.draft(limits);
+    draft.beginEntry();
+    boolean hasCaller = context.sender().isEmpty();
+    var shown = ObservedRecorder.sharingItsIndex(ObservedRecorder.repeatable(context));
+    R result = (R) draft.run(shown, command, hasCaller, changes);
+    if (result != null || hasCaller) {
+      encode(codecs.result(), result, limits, Changes.MAX_BYTES);
+    }
+    byte[] recorded = changes.endCommand();
+    recorder.redo(context, recorded);
+    onChanges.accept(recorded);
+    return result;
+  }
+
+  private EntryContext nextEntry() {
+    var entry = new LogEntry(index + 1, 1, millis, EntryKind.COMMAND, Payload.of(new byte[0]));
+    return new EntryContext(States.PARTITION, entry);
+  }
+
+  private void endBatch() {
+    machine.endBatch(++index);
+    post.takeDue(); // This makes the letters of the batch count as waiting.
+  }
+
+  /** Encodes the result of a command. Nobody gets the result of a message, so that may be null. */
+  static <R> byte[] encode(Codec<R> codec, R result, ApplyContext context) {
+    return result == null && context.sender().isPresent() ? new byte[0] : encode(codec, result);
+  }
+
+  private static <T> byte[] encode(Codec<T> codec, T value) {
+    return encode(codec, value, ValueCheck.REFUSE, CodecCalls.MAX_LOCAL_BYTES);
+  }
+
+  private static <T> byte[] encode(Codec<T> codec, T value, ValueCheck limits, int maxBytes) {
+    try {
+      byte[] bytes = limits.encode(codec, value, maxBytes);
+      decode(codec, bytes);
+      if (value != null) {
+        ValueCheck.REFUSE.verifyResult(codec, value, bytes);
+      }
+      return bytes;
+    } catch (ValueTooLargeException e) {
+      throw new Mistake(String.valueOf(e.getMessage()), e); // Its text could exhaust the heap.
+    } catch (RuntimeException e) {
+      throw new Mistake(
+          CodecCalls.show(value) + " does not come back from its codec: " + e.getMessage(), e);
+    }
+  }
+
+  private static <T> T copy(Codec<T> codec, T value) {
+    return decode(codec, encode(codec, value));
+  }
+
+  private static <T> T decode(Codec<T> codec, byte[] bytes) {
+    return CodecCalls.decode(codec, bytes);
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.internal.commands.snapshot;
+
+import org.jspecify.annotations.NullMarked;

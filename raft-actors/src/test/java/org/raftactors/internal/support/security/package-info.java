@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.internal.support.security;
+
+import org.jspecify.annotations.NullMarked;

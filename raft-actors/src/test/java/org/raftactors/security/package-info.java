@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.security;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.raftactors.snapshot;
-
-import org.jspecify.annotations.NullMarked;

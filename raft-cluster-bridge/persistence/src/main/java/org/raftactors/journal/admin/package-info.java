@@ -1,7 +1,0 @@
-/** The commands that {@link org.raftactors.journal.JournalAdmin} adds to the tool for operators. */
-@InternalApi
-@NullMarked
-package org.raftactors.journal.admin;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,36 @@
+package org.raftactors.journal.internal.machine;
+
+import java.util.List;
+import java.util.UUID;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * An event, or a revision of a durable state.
+ *
+ * @param millis its time since the epoch; in a command, {@link #LOG_TIME} unless it is imported
+ * @param tags the tags under which queries find it
+ * @param body what the plugin has serialized
+ */
+public record Change(long millis, List<String> tags, ByteString body) {
+
+  /** Asks for the time of the log entry. */
+  public static final long LOG_TIME = 0;
+
+  /** Gives an upper bound of its encoded size. */
+  public int size() {
+    return 20 + tags.stream().mapToInt(tag -> 3 * tag.length() + 5).sum() + body.size();
+  }
+
+  /** Gives a digest of the body. It decides how commands are applied, so it must never change. */
+  UUID digest() {
+    return UUID.nameUUIDFromBytes(body.toArrayUnsafe());
+  }
+
+  static Out write(Out out, Change change) {
+    return out.number(change.millis).list(change.tags, Out::text).bytes(change.body);
+  }
+
+  static Change read(In in) {
+    return new Change(in.number(), in.list(In::text), in.bytes());
+  }
+}

@@ -1,7 +1,0 @@
-/** Runs the queries in an actor system, and turns what they emit into streams. */
-@InternalApi
-@NullMarked
-package org.raftactors.journal.streams;
-
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.NullMarked;

@@ -1,2 +1,0 @@
-/** Substitutes, for tests of nodes, of parts of the snapshots that no other package sees. */
-package org.raftactors.snapshot;
