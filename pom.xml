@@ -126,8 +126,8 @@
 
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <!-- Version 2 lays out lambdas in another way, and so would change most files. -->
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <!-- Spotless fails with 1.37.0, and version 2 lays out lambdas in another way. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
     <checkstyle.version>14.6.0</checkstyle.version>
 
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>

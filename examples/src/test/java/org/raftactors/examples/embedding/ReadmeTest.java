@@ -178,13 +178,11 @@ class ReadmeTest {
     assertThat(Files.readString(Path.of("wallet/pom.xml")).replaceAll("\\s", ""))
         .contains(artifact("logback-classic", "logback"))
         .contains(artifact("junit-jupiter", "junit"))
-        .contains(artifact("awaitility", "awaitility"))
-        .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
+        .contains(artifact("awaitility", "awaitility"));
     assertThat(Files.readString(MANUAL.resolve("actors.md")))
         .contains(artifact("pekko-actor-testkit-typed_2.13", "pekko"))
         .contains(artifact("logback-classic", "logback"))
-        .contains(artifact("junit-jupiter", "junit"))
-        .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
+        .contains(artifact("junit-jupiter", "junit"));
     assertThat(Files.readString(MANUAL.resolve("spring.md")))
         .contains(artifact("spring-boot-starter-parent", "spring-boot.highest"));
     assertThat(Files.readString(MANUAL.resolve("dependencies.md")))

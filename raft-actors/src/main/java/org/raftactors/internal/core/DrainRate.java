@@ -1,6 +1,5 @@
 package org.raftactors.internal.core;
 
-
 /**
  * The measured rate at which a queue is worked off. Only time in which the queue holds something
  * counts, and recent time counts most. Not thread-safe; times are monotonic nanoseconds.

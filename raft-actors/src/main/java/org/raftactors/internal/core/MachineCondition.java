@@ -1,6 +1,5 @@
 package org.raftactors.internal.core;
 
-
 /**
  * Condition of a replica's state machine, which decides whether it can answer clients. In every
  * condition the replica votes and acknowledges entries as usual, since its log is complete.

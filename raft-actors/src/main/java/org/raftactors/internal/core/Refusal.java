@@ -1,6 +1,5 @@
 package org.raftactors.internal.core;
 
-
 /** The reason of a refusal: what was refused has not happened and never will. */
 public enum Refusal {
   /** This replica does not lead. */

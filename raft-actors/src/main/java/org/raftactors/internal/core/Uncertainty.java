@@ -1,6 +1,5 @@
 package org.raftactors.internal.core;
 
-
 /** The reason why the outcome of a proposal is not known: it may or may not take effect. */
 public enum Uncertainty {
   /** Leadership was lost while the entry was under way. */

@@ -1,6 +1,5 @@
 package org.raftactors.internal.commands.snapshot;
 
-
 /**
  * A state machine could not take over a state that is what it wrote once: its fault, on every
  * replica, and so a reason to stop.

@@ -1,6 +1,5 @@
 package org.raftactors.internal.commands.snapshot;
 
-
 /**
  * A snapshot has to wait for a split, a merge or another state. It is tried again without alarm.
  */

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.log;
 
-
 /** The meaning of a log entry. The code is part of the format on disk and on the wire. */
 public enum EntryKind {
   /** The first entry of a term: commits what came before it and never reaches the state machine. */

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.log;
 
-
 /**
  * The terms that a partition skips at a restore or a recovery. The old cluster, and other clusters
  * from the same data, have used the next terms. A log token does not name its cluster, so the gap

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.membership;
 
-
 /**
  * Admission of requests by key range. It is part of each configuration, and counts from the same
  * moment on.

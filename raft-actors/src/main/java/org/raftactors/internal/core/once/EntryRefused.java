@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * Thrown by an {@link ExactlyOnceTable.Machine} that has refused its entry and undone its changes.
  */

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * The time after the last entry at which something in a table may expire.
  *

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /** The reason why a recording leader has given up the commands of an entry. */
 public sealed interface Failure {
 

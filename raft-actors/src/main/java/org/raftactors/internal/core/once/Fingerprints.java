@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * The fingerprints that name the holder of a request id. They are part of the stored format, and
  * any release compares them like other fingerprints.

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * A hybrid logical clock. A stamp holds milliseconds since 1970 above a counter of 20 bits. It is
  * greater than all that this clock gave or observed before, whatever the wall clock does.

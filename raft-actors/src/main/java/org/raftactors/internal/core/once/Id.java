@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * The 16 bytes that name a request, a ticket or a timer.
  *

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * Identity of a lane, which is one session's way to one partition. The log gives it, so no lane is
  * ever made twice.

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /** The part of a node's memory in which one table keeps the encoded results of requests. */
 public interface ResultMemory {
 

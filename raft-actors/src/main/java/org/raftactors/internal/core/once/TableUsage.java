@@ -1,6 +1,5 @@
 package org.raftactors.internal.core.once;
 
-
 /**
  * The size of a table, or the sum of several tables.
  *

@@ -1,6 +1,5 @@
 package org.raftactors.internal.support.monitoring;
 
-
 /**
  * The reason why a replica does not serve, for programs and for people.
  *

@@ -1,6 +1,5 @@
 package org.raftactors.internal.support.codec.bounded;
 
-
 /**
  * Marks the time in which a thread decodes or applies a committed entry. Every replica must then
  * get the values that the entry has always had, whichever release it runs, and none can refuse the

@@ -1,6 +1,5 @@
 package org.raftactors.state.internal.storage;
 
-
 /** A {@link MemoryDisk} as one simulated process sees it. */
 public final class MemoryStorage implements Storage {
 
