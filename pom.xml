@@ -615,6 +615,9 @@
             <configLocation>${maven.multiModuleProjectDirectory}/.mvn/config/checkstyle.xml</configLocation>
             <suppressionsLocation>${maven.multiModuleProjectDirectory}/.mvn/config/checkstyle-suppressions.xml</suppressionsLocation>
             <includeTestSourceDirectory>true</includeTestSourceDirectory>
+            <!-- The search for resources would also find the files that the build of a nested module is deleting. -->
+            <includeResources>false</includeResources>
+            <includeTestResources>false</includeTestResources>
             <consoleOutput>true</consoleOutput>
             <violationSeverity>warning</violationSeverity>
           </configuration>
@@ -720,7 +723,8 @@
            The last two run before a module's tests, so that the gate reports them early. -->
       <id>checks</id>
       <properties>
-        <errorprone.option>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</errorprone.option>
+        <!-- The checks that are off concern only style, or advise Guava's collections. -->
+        <errorprone.option>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -Xep:BoxingComparator:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:RefactorSwitch:OFF -Xep:UnnamedVariable:OFF</errorprone.option>
       </properties>
       <build>
         <plugins>

@@ -28,6 +28,7 @@ final class LeaderLink {
     this.causeStep = causeStep;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   void stepEnded(long now) {
     ReplicaLinks.Link link = peers.linkTo(core.asleep() == null ? core.leader() : null);
     if (link != watched) {

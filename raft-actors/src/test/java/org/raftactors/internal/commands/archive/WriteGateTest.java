@@ -105,6 +105,7 @@ class WriteGateTest {
   }
 
   @Test
+  @SuppressWarnings("UndefinedEquals") // The identity is meant.
   void replicaOfAnotherCluster_isNeitherPausedNorShown() {
     WriteGate.Seat guest = join("other", false);
     long number = gate.close("c", LONGEST);

@@ -135,6 +135,7 @@ class RaftSerializerTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   void payloadsOfAMessage_shareOneArray() {
     for (Object message :
         List.of(

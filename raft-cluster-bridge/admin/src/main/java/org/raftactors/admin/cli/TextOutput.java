@@ -46,6 +46,7 @@ final class TextOutput {
             : line);
   }
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   boolean isLossy() {
     return out == System.out && !"UTF-8".equals(System.getProperty("native.encoding"));
   }

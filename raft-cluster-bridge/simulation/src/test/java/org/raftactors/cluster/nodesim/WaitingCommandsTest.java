@@ -267,7 +267,8 @@ class WaitingCommandsTest {
         process -> {
           var application =
               RaftApplication.of(
-                  Codecs.of(build.type(), String.class, Long.class).withKeys(C::key, key -> key),
+                  Codecs.of(build.type(), String.class, Long.class)
+                      .withKeys(Order::key, key -> key),
                   StateStore.get(process.system()).recording(build));
           var started = process.node().start(application);
           services.put(machine, new Service<>(process.node().client(application), build.orders()));

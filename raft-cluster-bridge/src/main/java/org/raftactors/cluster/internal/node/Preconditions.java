@@ -37,6 +37,7 @@ public final class Preconditions {
 
   private Preconditions() {}
 
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   public static void check(ActorSystem<?> system, NodeSettings settings) {
     checkProvider(system);
     checkAddress(system, settings);

@@ -57,6 +57,7 @@ final class OpenDirectories {
   }
 
   /** Lets go of what a holder has taken, if anything. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   static void release(Holder holder) {
     synchronized (HOLDERS) {
       HOLDERS.values().removeIf(each -> each == holder);

@@ -95,6 +95,7 @@ final class Reshaper<C, Q, R> {
    *
    * @param next ends the batch
    */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   void split(
       StateMachine<C, Q, R> machine,
       ExactlyOnceState hosted,

@@ -27,6 +27,7 @@ class MapTransferTest {
   private int sent;
 
   @SuppressWarnings("unchecked")
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private ActorRef<MapMessage> lender() {
     return (ActorRef<MapMessage>)
         Proxy.newProxyInstance(
