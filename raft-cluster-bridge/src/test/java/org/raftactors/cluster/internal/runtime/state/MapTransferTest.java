@@ -26,8 +26,7 @@ class MapTransferTest {
   private ActorRef<MapMessage> running = lender();
   private int sent;
 
-  @SuppressWarnings("unchecked")
-  @SuppressWarnings("ReferenceEquality") // The identity is meant.
+  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // The identity is meant.
   private ActorRef<MapMessage> lender() {
     return (ActorRef<MapMessage>)
         Proxy.newProxyInstance(
