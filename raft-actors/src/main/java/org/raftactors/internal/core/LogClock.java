@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.core.membership.Quorum;
-import org.raftactors.internal.core.once.ExactlyOnceTable;
 
 /**
  * The time of the log, which new entries are stamped with. It never goes back, and no single clock
@@ -16,7 +15,8 @@ import org.raftactors.internal.core.once.ExactlyOnceTable;
  * <p>A log that is behind its clocks, after a stop of the whole cluster, follows them at once. One
  * that is ahead of them goes on a little slower until they have caught up. Where a leader knows no
  * clock but its own, in a partition with one voter, it follows at once when it starts. Later it
- * follows a leap of more than a week only in steps, which limits the harm of a wrong date.
+ * takes a leap of more than a week for a wrong date. The time then goes on as the monotonic time
+ * does, until the clock is set right or the replica starts again.
  *
  * <p>The time also follows the messages that other logs send, so that none arrives before it was
  * sent. It does so only up to two seconds beyond the majority's clock, because one partition with a
@@ -52,15 +52,6 @@ final class LogClock {
 
   private static final long SLOWER = ClockReport.SLOWER;
 
-  /** So many times as fast, at most, a log follows a clock that nobody confirms. */
-  private static final long FASTER = 1_000;
-
-  /**
-   * Time before each step towards a clock that nobody confirms. A step ages request ids and
-   * sessions by this much, so many small steps would use up their time to live.
-   */
-  private static final long STEP_INTERVAL = ExactlyOnceTable.MAX_STEP_MILLIS * MILLI;
-
   /** The wall clock of one replica: what it showed when the monotonic time here was zero. */
   private static final class Reading {
     long zeroMillis;
@@ -69,9 +60,6 @@ final class LogClock {
     /** Whether that clock leaves out a leap; null if the replica has not told. */
     @Nullable Boolean hasLeapt;
   }
-
-  /** The progress of following an unconfirmed leap. */
-  private record Leap(long waitingSince, boolean stepped) {}
 
   private final ReplicaId self;
   private final Map<ReplicaId, Reading> others = new LinkedHashMap<>();
@@ -95,9 +83,6 @@ final class LogClock {
 
   /** The newest time of sending among the messages since the last advance; 0 if there were none. */
   private long sentAt;
-
-  /** Null unless the own clock has leapt ahead, and no other clock confirms it. */
-  private @Nullable Leap leap;
 
   /** True if all replicas read the clock of a test. Then the time follows that clock alone. */
   boolean isOfTest;
@@ -187,18 +172,17 @@ final class LogClock {
     boolean confirmed = majority != Long.MIN_VALUE;
     long wanted = wanted(majority, now);
     long ahead = millis + (nanos + elapsed) / MILLI - wanted;
-    Leap earlier = leap;
-    leap = null;
-    if (ahead >= 0) {
+    boolean isWrongDate = !confirmed && running && -ahead > LONGEST_SUSPENSION_MILLIS;
+    if (isWrongDate) {
+      pass(elapsed);
+    } else if (ahead >= 0) {
       pass(elapsed - elapsed / SLOWER);
       millis = Math.max(millis, wanted);
-    } else if (confirmed || !running || -ahead <= LONGEST_SUSPENSION_MILLIS) {
+    } else {
       millis = wanted;
       nanos = 0;
-    } else {
-      leap = follow(earlier == null ? new Leap(now, false) : earlier, wanted, elapsed, now);
     }
-    if (leap == null) { // A message does not confirm a leap.
+    if (!isWrongDate) { // A message does not confirm a leap.
       long clock = confirmed ? majority + now / MILLI : wanted;
       millis = Math.max(millis, Math.min(sentAt, clock + MESSAGE_LEAD_MILLIS));
     }
@@ -239,21 +223,6 @@ final class LogClock {
         (silence < OLD_ANSWERS && reading.hasLeapt == null)
             || (hasLeapt() && reading.heardAt - ownLeapSince < OLD_ANSWERS);
     return isUntold ? Math.max(reading.zeroMillis, ofThisMachine) : reading.zeroMillis;
-  }
-
-  /**
-   * Uses the monotonic time until the leap has lasted, and then steps. If a leap needs several
-   * steps, the time stands still between them, because each step already counts for one interval.
-   */
-  private @Nullable Leap follow(Leap present, long wanted, long elapsed, long now) {
-    if (!present.stepped()) {
-      pass(elapsed);
-    }
-    if (now - present.waitingSince() < STEP_INTERVAL) {
-      return present;
-    }
-    millis = Math.min(wanted, millis + FASTER * STEP_INTERVAL / MILLI);
-    return millis == wanted ? null : new Leap(now, true);
   }
 
   private void pass(long elapsed) {

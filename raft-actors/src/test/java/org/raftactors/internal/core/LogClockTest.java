@@ -163,18 +163,6 @@ class LogClockTest {
   }
 
   @Test
-  void logTime_ignoresAShortLeap_ofTheOnlyClock() {
-    Cluster cluster = new Cluster(ZERO, 0);
-    cluster.after(1);
-    cluster.wrong[0] = 10 * YEAR;
-    for (int entry = 0; entry < 400; entry++) {
-      assertThat(cluster.after(5)).isEqualTo(cluster.rightTime());
-    }
-    cluster.wrong[0] = 0;
-    assertThat(cluster.after(HOUR)).isEqualTo(cluster.rightTime());
-  }
-
-  @Test
   void logTime_mayLeap_whileAMajorityLeavesOutALeap() {
     Cluster cluster = new Cluster(ZERO, 0, 0, 0);
     cluster.after(0);
@@ -223,14 +211,19 @@ class LogClockTest {
   }
 
   @Test
-  void logTime_followsTheOnlyClockInSteps_beyondAWeek() {
+  void logTime_staysRight_whileTheOnlyClockIsAheadByMoreThanAWeek() {
     Cluster cluster = new Cluster(ZERO, 0);
     cluster.after(1);
-    cluster.wrong[0] = YEAR;
+    cluster.wrong[0] = 7 * 24 * HOUR + 1;
+    while (cluster.now < HOUR) {
+      assertThat(cluster.after(SECOND)).isEqualTo(cluster.rightTime());
+      assertThat(cluster.mayLeap()).isTrue();
+    }
+
+    cluster.wrong[0] = 0;
+
     assertThat(cluster.after(1)).isEqualTo(cluster.rightTime());
-    assertThat(cluster.after(10 * SECOND - 1)).isEqualTo(cluster.rightTime());
-    assertThat(cluster.after(1)).isEqualTo(cluster.rightTime() + 10_000 * SECOND);
-    assertThat(cluster.mayLeap()).isTrue();
+    assertThat(cluster.mayLeap()).isFalse();
   }
 
   @Test
@@ -246,8 +239,7 @@ class LogClockTest {
         last = next;
       }
       assertThat(age).as("leap of %d ms", leap).isBetween(590 * SECOND, 610 * SECOND);
-      assertThat(last - cluster.rightTime())
-          .isBetween(Math.min(leap, 100 * HOUR), Math.min(leap, 1_000 * cluster.now));
+      assertThat(last - cluster.rightTime()).isEqualTo(leap < YEAR ? leap : 0);
     }
   }
 

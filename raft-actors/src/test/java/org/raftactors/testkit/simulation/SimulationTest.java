@@ -16,6 +16,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.testkit.simulation.check.Request;
 import org.raftactors.testkit.simulation.plan.Fault;
 import org.raftactors.testkit.simulation.plan.Plan;
@@ -110,6 +112,13 @@ class SimulationTest {
       assertThat(one.lines()).isEqualTo(other.lines()).isNotEmpty();
       assertThat(Simulation.run(plan.seed())).isEqualTo(first);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1990, 7655})
+  void soleVoter_servesAfterARestart_whenItsClockHasLeaptByMoreThanAWeek(long seed) {
+    holds(seed);
+    assertThat(Simulation.trace(seed)).anyMatch(line -> line.endsWith("a week ahead of its log"));
   }
 
   @Test

@@ -70,7 +70,9 @@ public final class SteadyClock {
         logger.warn(
             "The wall clock has leapt forward by {} ms, or the machine was suspended. The log time"
                 + " follows this clock only after the leap has lasted for {} s. If most clocks have"
-                + " leapt, writes that may use that time are rejected meanwhile",
+                + " leapt, writes that may use that time are rejected meanwhile. After a leap of"
+                + " more than a week, the only voter of a partition rejects them until the clock is"
+                + " set right or the node is restarted",
             lead - believedLead,
             LASTING.toSeconds());
       }

@@ -34,6 +34,8 @@ final class HealingPhase {
   /** Of an order of the clients' operations; what takes longer stays undecided. */
   private static final int CONFIGURATIONS_MAX = 200_000;
 
+  private static final long WEEK_MILLIS = 7 * 86_400_000L;
+
   private final World world;
   private final Parameters parameters;
   private final SplittableRandom random;
@@ -97,9 +99,33 @@ final class HealingPhase {
   }
 
   void require(BooleanSupplier condition, String what, List<Node> members) {
-    if (!world.await(condition, step, patience())) {
+    if (!reaches(condition)) {
       throw failure(what, members);
     }
+  }
+
+  private boolean reaches(BooleanSupplier condition) {
+    return world.await(condition, step, patience())
+        || (restartsSoleVoter() && world.await(condition, step, patience()));
+  }
+
+  /**
+   * Restarts a sole voter whose clock is more than a week ahead of its log, as the manual tells
+   * operators to. Returns false if there is none.
+   */
+  private boolean restartsSoleVoter() {
+    for (Node node : world.nodes()) {
+      if (node.isLeader() && node.log().configurations().latest().hasOneVoter()) {
+        long logMillis = node.shell().machine().timestampMillis();
+        if (logMillis > 0 && node.wallMillis() - logMillis > WEEK_MILLIS) {
+          world.trace(node, "is restarted, because its clock is over a week ahead of its log");
+          node.stop(true);
+          world.restart(node, world.now());
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private Violation failure(String what, List<Node> members) {
@@ -160,7 +186,7 @@ final class HealingPhase {
 
   /** Requires it, unless the members have changed so that these cannot serve. */
   private boolean manages(List<Node> members, String what, BooleanSupplier condition) {
-    boolean reached = world.await(condition, step, patience());
+    boolean reached = reaches(condition);
     if (!reached && couldServe(members)) {
       throw failure(what, members);
     }

@@ -44,6 +44,27 @@ class LeaseAcrossALeapTest {
   }
 
   @Test
+  void lease_hasOneHolderAgain_whenALeapIsUndoneAfterItHasExpired() {
+    try (World world = new World(1)) {
+      Site site = start(world);
+      List<Caller> both =
+          List.of(site.machines().get(0).process(), site.machines().get(1).process());
+      assertThat(acquire(world, both.get(0))).isTrue();
+
+      for (Duration by : List.of(LEAP, LEAP.negated())) {
+        site.machines().forEach(each -> each.clock().jump(by));
+        for (int step = 0; step < 500; step++) {
+          var unused = Hosts.in(both.get(1), () -> leaseOf(both.get(1)).acquire());
+          world.runFor(Duration.ofMillis(100));
+          assertThat(both).filteredOn(at -> leaseOf(at).checkLease()).hasSizeLessThan(2);
+        }
+      }
+
+      assertThat(both).filteredOn(at -> leaseOf(at).checkLease()).hasSize(1);
+    }
+  }
+
+  @Test
   void lease_staysWithItsHolder_whenALeapIsUndoneBeforeItExpires() {
     try (World world = new World(1)) {
       Site site = start(world);

@@ -114,6 +114,13 @@ final class RecordingNode implements AutoCloseable {
     return Integer.parseInt(ask(at -> at.read(key, key, ReadLevel.LINEARIZABLE)).resultOrThrow());
   }
 
+  /** Kills the first node, and starts it again. */
+  void restart() {
+    machine.kill();
+    machine.start();
+    cluster.pass(10);
+  }
+
   @Override
   public void close() {
     cluster.close();

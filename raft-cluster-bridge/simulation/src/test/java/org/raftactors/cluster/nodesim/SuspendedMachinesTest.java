@@ -121,6 +121,37 @@ class SuspendedMachinesTest {
     }
   }
 
+  @Test
+  void wrongDate_endsNoHoldOfASingleNode_ifItIsSetRight() {
+    try (RecordingNode node = start(1)) {
+      assertThat(holdFor(node, 1)).isOne();
+
+      node.machine.clock().jump(Duration.ofDays(3_650));
+      assertThat(holdFor(node, 120)).as("holds with the wrong date").isZero();
+      node.machine.clock().jump(Duration.ofDays(-3_650));
+      node.cluster.pass(5);
+
+      Instant now = Instant.ofEpochMilli(node.machine.clock().millis());
+      propose(node, "holdAgain").resultOrThrow();
+      assertThat(ends.get("holdAgain")).isBefore(now.plus(HOLD).plusSeconds(2));
+      assertThat(node.countOf("alice")).as("ended holds").isZero();
+    }
+  }
+
+  @Test
+  void singleNode_servesAfterARestart_whenItWasSuspendedForAMonth() {
+    try (RecordingNode node = start(1)) {
+      assertThat(holdFor(node, 1)).isOne();
+      suspend(node, node.cluster.site.machines(), Duration.ofDays(30));
+      assertThat(holdFor(node, 80)).as("holds before the restart").isZero();
+
+      node.restart();
+
+      assertThat(holdFor(node, 3)).as("holds after the restart").isEqualTo(3);
+      assertThat(node.countOf("alice")).as("ended holds").isOne();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void holds_goOn_whenOneOfThreeClocksLeaps(int leaping) {
