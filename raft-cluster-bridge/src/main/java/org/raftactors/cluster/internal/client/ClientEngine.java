@@ -40,6 +40,7 @@ import org.raftactors.cluster.internal.client.routing.Addressed;
 import org.raftactors.cluster.internal.client.routing.BatchReplies;
 import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
 import org.raftactors.cluster.internal.client.routing.Inbox;
+import org.raftactors.cluster.internal.client.routing.KnownLeaders;
 import org.raftactors.cluster.internal.client.routing.Rejections;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.client.routing.StandIns;
@@ -118,6 +119,7 @@ public final class ClientEngine {
             settings,
             routes,
             new StandIns(routes, process::nanoTime),
+            new KnownLeaders(),
             maxRequestBytes,
             BatchReplies.get(system),
             LargeMessages.get(system),
@@ -153,11 +155,7 @@ public final class ClientEngine {
             rejections::log);
     counters.watch(admission.underWay());
     this.waits =
-        new WaitingReads(
-            environment,
-            this::readForWaits,
-            routing::leader,
-            MemoryPlan.share(system, HeapUse.WAITS));
+        new WaitingReads(environment, this::readForWaits, MemoryPlan.share(system, HeapUse.WAITS));
   }
 
   private ClientEngine(ClientEngine origin) {
@@ -577,6 +575,7 @@ public final class ClientEngine {
     reading.holders().follow(environment.routes().map());
     reading.own().follow(environment.routes().map());
     environment.standIns().follow(environment.routes().map());
+    environment.leaders().follow(environment.routes().map());
     waits.mapChanged();
     mapListeners.forEach(Runnable::run);
   }

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -41,6 +44,9 @@ import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
+import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.plain.Rounds;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -55,8 +61,15 @@ import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.Retry;
+import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Command;
+import org.raftactors.internal.core.once.ExactlyOnceEntry;
+import org.raftactors.internal.core.once.Id;
+import org.raftactors.internal.core.once.Outcome;
 import org.raftactors.internal.support.requests.BatchResults;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
 import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.util.KeySpace;
 
 /** The client against replicas that do what the test wants. */
@@ -78,6 +91,9 @@ class ClientEngineTest {
   private volatile ClusterMap map = map(0, partition(1, 0, -1, ONE, TWO));
   private final AtomicInteger attempts = new AtomicInteger();
   private final AtomicInteger batches = new AtomicInteger();
+
+  /** The replicas that the client has looked up in order to send to them. */
+  private final Queue<ReplicaId> addressed = new ConcurrentLinkedQueue<>();
 
   private final int lingerMillis;
 
@@ -161,6 +177,7 @@ class ClientEngineTest {
           @Override
           public Optional<ActorRef<RaftPartition.Command>> replica(
               PartitionId partition, ReplicaId replica) {
+            addressed.add(replica);
             return Optional.ofNullable(replicas.get(replica));
           }
         };
@@ -261,6 +278,75 @@ class ClientEngineTest {
     replica(TWO, ClientEngineTest::commit);
     ProposalResult<byte[]> result = done(client(10).propose(KEYS, 0, bytes("x"), LONG));
     assertThat(((ProposalResult.Committed<byte[]>) result).result()).isEqualTo(bytes("x"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void read_beginsAtTheLeaderThatAWriteHasFound_untilThatIsSilent(boolean hasId) {
+    replica(ONE, ClientEngineTest::followTwo);
+    replica(TWO, ClientEngineTest::commitOnly);
+    ClientEngine client = client(10);
+    assertThat(firstOfRead(client)).isEqualTo(ONE);
+
+    if (hasId) {
+      assertThat(done(writeWithId(client))).isInstanceOf(ExactlyOnceEnd.Answered.class);
+    } else {
+      assertThat(done(client.propose(KEYS, 0, bytes("x"), LONG)))
+          .isInstanceOf(ProposalResult.Committed.class);
+    }
+
+    assertThat(firstOfRead(client)).isEqualTo(TWO);
+    assertThat(firstOfRead(client)).as("the leader has left a read unanswered").isEqualTo(ONE);
+  }
+
+  private ReplicaId firstOfRead(ClientEngine client) {
+    addressed.clear();
+    var answer = client.read(map.partitions().at(0), bytes("q"), ReadLevel.LINEARIZABLE, LONG);
+    assertThat(done(answer)).isInstanceOf(ReadResult.Answered.class);
+    return addressed.remove();
+  }
+
+  private static CompletionStage<ExactlyOnceEnd> writeWithId(ClientEngine client) {
+    ExactlyOnceGate open =
+        new ExactlyOnceGate() {
+          @Override
+          public boolean isOpen() {
+            return true;
+          }
+
+          @Override
+          public Optional<String> ask() {
+            return Optional.empty();
+          }
+        };
+    var entry = new ExactlyOnceEntry.Once(0, new Id(1, 1), 0, 1, Body.of(Command.of(bytes("x"))));
+    return client.submit(
+        client.sender(open, false), ExactlyOnceScope.BY_KEY, keys -> entry, 1, LONG, end -> end);
+  }
+
+  @SuppressWarnings("unchecked") // the client asks for encoded results
+  private static void followTwo(RaftPartition.Command message) {
+    if (message instanceof Read read) {
+      ((ActorRef<ReadResult<byte[]>>) read.replyTo())
+          .tell(new ReadResult.Answered<>(bytes("seen"), TOKEN));
+    } else if (message instanceof ProposeExactlyOnce batch) {
+      ProposalResult<byte[]> no =
+          new ProposalResult.Rejected<>(RejectReason.NOT_LEADER, Optional.of(TWO), Duration.ZERO);
+      batch.replyTo().tell(new ExactlyOnceResult(batch.id(), 0, List.of(no)));
+    } else {
+      reject(message, Optional.of(TWO));
+    }
+  }
+
+  /** Commits writes of both kinds, and answers no read. */
+  private static void commitOnly(RaftPartition.Command message) {
+    if (message instanceof ProposeExactlyOnce batch) {
+      byte[] outcome = new Outcome(Outcome.Kind.RESULT, bytes("x"), 1, 1).encode();
+      ProposalResult<byte[]> yes = new ProposalResult.Committed<>(outcome, TOKEN);
+      batch.replyTo().tell(new ExactlyOnceResult(batch.id(), 0, List.of(yes)));
+    } else {
+      commit(message);
+    }
   }
 
   @Test

@@ -139,6 +139,11 @@ final class ExactlyOncePipeline {
     return leader.target();
   }
 
+  /** Tells whether that replica has served, and nothing has failed since. */
+  boolean isSureOfTarget() {
+    return leader.isSure();
+  }
+
   /** See {@link LeaderTracker#takeStandIn}. */
   @Nullable ReplicaId takeStandIn() {
     return leader.takeStandIn();

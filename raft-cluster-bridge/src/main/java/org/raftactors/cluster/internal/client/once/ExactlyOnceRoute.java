@@ -157,10 +157,13 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
 
   void advance() {
     pipeline.advance(environment.now());
-    armTimer();
+    afterInput();
   }
 
-  private void armTimer() {
+  private void afterInput() {
+    if (!pipeline.isSureOfTarget()) {
+      environment.leaders().forget(partition.id());
+    }
     listener.listen(!calls.isEmpty());
     timer.arm(pipeline.nextDeadline());
   }
@@ -224,11 +227,14 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
         () -> {
           batch.sent.arrived().run();
           pipeline.answered(batch, first, results, environment.now());
+          if (pipeline.isSureOfTarget()) {
+            environment.leaders().served(partition.id(), pipeline.target());
+          }
           ReplicaId standIn = pipeline.takeStandIn();
           if (standIn != null && !environment.routes().isHere(partition)) {
             environment.standIns().served(partition.id(), standIn);
           }
-          armTimer();
+          afterInput();
         });
   }
 
@@ -251,14 +257,14 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
 
   private void elected(Elected news) {
     pipeline.elected(news.leader(), news.term(), environment.now());
-    armTimer();
+    afterInput();
   }
 
   private void sawLeader(ReplicaId leader, PartitionStatus status) {
     later(
         () -> {
           pipeline.sawLeader(leader, status.term(), environment.now());
-          armTimer();
+          afterInput();
         });
   }
 

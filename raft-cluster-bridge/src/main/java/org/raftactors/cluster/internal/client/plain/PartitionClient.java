@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.client.plain;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -154,10 +153,6 @@ final class PartitionClient {
     return holdUntil != NEVER && (!pipeline.awaitsAnswers() || environment.now() >= holdUntil);
   }
 
-  synchronized Optional<ReplicaId> leader() {
-    return pipeline.leader();
-  }
-
   /** A read was not served by this replica. */
   synchronized void doubt(ReplicaId replica) {
     pipeline.doubt(replica);
@@ -181,6 +176,9 @@ final class PartitionClient {
   private synchronized Runnable step(Runnable input) {
     followMap();
     input.run();
+    if (pipeline.leader().isEmpty()) {
+      environment.leaders().forget(partition);
+    }
     ReplicaId standIn = pipeline.takeStandIn();
     if (standIn != null && !hosted) {
       environment.standIns().served(partition, standIn);
@@ -355,6 +353,7 @@ final class PartitionClient {
             batch.sent.arrived().run();
             givenUp.answered(batch, results);
             pipeline.answered(batch, first, results, environment.now());
+            pipeline.leader().ifPresent(leader -> environment.leaders().served(partition, leader));
           };
       environment.inbox().put(() -> step(input));
     }

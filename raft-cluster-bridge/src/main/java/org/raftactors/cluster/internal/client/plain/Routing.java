@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,13 +136,7 @@ public final class Routing {
     return client;
   }
 
-  /** The leader of a partition, if proposals have found it. */
-  public Optional<ReplicaId> leader(PartitionId partition) {
-    PartitionClient client = clients.get(partition);
-    return client == null ? Optional.empty() : client.leader();
-  }
-
-  /** Notes that a replica has not served a read. */
+  /** Notes that a replica has not served a read, so that no proposal ends there as unknown. */
   public void doubt(PartitionId partition, ReplicaId replica) {
     PartitionClient client = clients.get(partition);
     if (client != null) {

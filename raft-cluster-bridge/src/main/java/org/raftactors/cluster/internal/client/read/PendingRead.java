@@ -126,7 +126,7 @@ public final class PendingRead extends Addressed {
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     ReplicaId own =
         level.equals(ReadLevel.LINEARIZABLE)
-            ? client.own().toTry(to, client.routing().leader(to.id()))
+            ? client.own().toTry(to, environment.leaders().of(to.id()))
             : null;
     if (own == null) {
       return perform(course, plan.proceed(environment.now()));
@@ -143,7 +143,7 @@ public final class PendingRead extends Addressed {
     return client
         .holders()
         .of(to.id(), level)
-        .or(() -> client.routing().leader(to.id()))
+        .or(() -> environment.leaders().of(to.id()))
         .filter(leader -> standIns.isWell(to, leader))
         .orElseGet(() -> standIns.nearestCurrent(to));
   }
@@ -329,6 +329,7 @@ public final class PendingRead extends Addressed {
       if (failed == null) {
         failed = to;
       }
+      environment.leaders().doubt(on.owner().id(), to);
       client.routing().doubt(on.owner().id(), to);
     }
   }

@@ -25,6 +25,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param settings settings of the client
  * @param routes references to the replicas
  * @param standIns chooses the replica that is asked first
+ * @param leaders the leaders that writes have found
  * @param maxRequestBytes the largest command or query that a partition accepts
  * @param replies receiver of the answers to batches
  * @param large sends requests that exceed a frame of remoting
@@ -42,6 +43,7 @@ public record ClientEnvironment(
     ClientSettings settings,
     Routes routes,
     StandIns standIns,
+    KnownLeaders leaders,
     int maxRequestBytes,
     BatchReplies replies,
     LargeMessages large,

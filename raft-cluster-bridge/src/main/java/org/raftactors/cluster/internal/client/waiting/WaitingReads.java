@@ -14,7 +14,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
@@ -66,7 +65,6 @@ public final class WaitingReads {
 
   private final ClientEnvironment environment;
   private final Reader reader;
-  private final Function<PartitionId, Optional<ReplicaId>> leaders;
   private final HeapShare heap;
   private final Inbox inbox;
   private final Map<Question, SharedRead> shared = new HashMap<>();
@@ -79,12 +77,7 @@ public final class WaitingReads {
   /** False until the first wait, so that a client without waits runs no task. */
   private volatile boolean isUsed;
 
-  public WaitingReads(
-      ClientEnvironment environment,
-      Reader reader,
-      Function<PartitionId, Optional<ReplicaId>> leaders,
-      HeapShare heap) {
-    this.leaders = leaders;
+  public WaitingReads(ClientEnvironment environment, Reader reader, HeapShare heap) {
     this.environment = environment;
     this.reader = reader;
     this.heap = heap;
@@ -228,7 +221,7 @@ public final class WaitingReads {
 
     @Override
     public Optional<ReplicaId> leader() {
-      return leaders.apply(partition.owner.id());
+      return environment.leaders().of(partition.owner.id());
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
 import org.raftactors.cluster.internal.client.routing.Inbox;
+import org.raftactors.cluster.internal.client.routing.KnownLeaders;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.client.routing.StandIns;
 import org.raftactors.cluster.internal.client.routing.WriteLinks;
@@ -98,6 +99,7 @@ class RoundSenderTest {
         new ClientSettings(LONG, 100, 1 << 20, LONG, LONG, LONG, LONG, LONG, LONG, false),
         routes,
         new StandIns(routes, System::nanoTime),
+        new KnownLeaders(),
         100,
         null,
         null,
