@@ -60,8 +60,7 @@ public interface Applied<C, R> {
    * Tells whether the log has the outcome. If it does not, {@link #result}, {@link #changes} and
    * {@link #sent} throw an {@link IllegalStateException}.
    *
-   * @return true if the leader has recorded the command, as it does with {@code
-   *     StateStore.recording}
+   * @return true if the leader has recorded the command, as it does for a {@code DiskMachine}
    */
   boolean hasOutcome();
 

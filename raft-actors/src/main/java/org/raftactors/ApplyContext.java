@@ -7,9 +7,9 @@ import java.util.random.RandomGenerator;
 /**
  * The log position, keys, time and randomness of a command, which are the same on every replica.
  *
- * <p>With {@code StateStore.recording}, only the leader runs a command, and the context describes
- * the entry that it is about to append. If that entry is never committed, the command may run again
- * with another context, and another command may get this position.
+ * <p>For a {@code DiskMachine}, only the leader runs a command, and the context describes the entry
+ * that it is about to append. If that entry is never committed, the command may run again with
+ * another context, and another command may get this position.
  */
 public interface ApplyContext {
 
@@ -74,8 +74,8 @@ public interface ApplyContext {
   /**
    * Gives random numbers, which a simulation can repeat.
    *
-   * <p>With {@code StateStore.recording}, they come from a {@link java.security.SecureRandom}, so
-   * they neither repeat nor can be guessed.
+   * <p>For a {@code DiskMachine}, they come from a {@link java.security.SecureRandom}, so they
+   * neither repeat nor can be guessed.
    *
    * <p>Otherwise every replica must get the same numbers. Each call then returns a new generator
    * whose seed is the command's place in the log and in its entry. So call this method only once in

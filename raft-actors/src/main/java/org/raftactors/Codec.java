@@ -23,9 +23,9 @@ import org.raftactors.internal.support.codec.DefaultCodecs;
  * </ul>
  *
  * <p>A client decodes each command once before sending it, and refuses a command that would arrive
- * as another one. With {@code StateStore.recording}, a row, message or result of a {@link
- * CborCodec} is also refused before its commit if it cannot be read back, or would come back
- * changed. The default codec also refuses such a query or answer.
+ * as another one. For a {@code DiskMachine}, a row, message or result of a {@link CborCodec} is
+ * also refused before its commit if it cannot be read back, or would come back changed. The default
+ * codec also refuses such a query or answer.
  *
  * @param <T> the values
  */

@@ -317,7 +317,7 @@ public final class RaftProjection<C, Q, R, T> {
    * result and changed rows.
    *
    * @param name as for {@link #of}
-   * @param client of an application that uses {@code StateStore.recording}
+   * @param client of an application with a {@code DiskMachine}
    * @param store keeps the offset under the projection's name
    * @param handler gets an {@link Applied} in the place of each command
    * @param <C> commands
@@ -360,8 +360,8 @@ public final class RaftProjection<C, Q, R, T> {
    * record, the runner changes nothing, waits, and reports that.
    *
    * @param name as for {@link #of}
-   * @param client of an application that uses {@code StateStore.recording}. A partition that was
-   *     created by name needs a projection of its own, with {@link RaftClient#forPartition}.
+   * @param client of an application with a {@code DiskMachine}. A partition that was created by
+   *     name needs a projection of its own, with {@link RaftClient#forPartition}.
    * @param store keeps the offset under the projection's name
    * @param prefix selects the rows whose names begin with it, in all keys; may be empty
    * @param handler writes the read model

@@ -14,19 +14,18 @@ import org.raftactors.internal.support.util.Hashes;
  * number. Proposals with the same key and id are applied once, from whichever node they come.
  *
  * <p>A partition keeps an id for at least {@code
- * raft-actors.node.client.exactly-once.id-time-to-live}, which by default is a day with {@code
- * StateStore.recording} and ten minutes otherwise, or for twice the deadline of its call if that is
- * longer. From format level 5 on, each retry that the partition recognizes lets that time begin
- * anew. The time is only a lower bound. Expiry is measured by the timestamps of log entries, and
- * the gap between two entries counts as 10 s at most, unless the leader has recorded that the
- * partition was idle. Ids therefore survive a stop of the whole cluster, and a jump of the clocks
- * costs them at most 10 s. If writes are more than 10 s apart, or the leader changes, an id can
- * live much longer. The same holds for sessions and the outcomes of tickets.
+ * raft-actors.node.client.exactly-once.id-time-to-live}, which by default is a day for a {@code
+ * DiskMachine} and ten minutes otherwise, or for twice the deadline of its call if that is longer.
+ * From format level 5 on, each retry that the partition recognizes lets that time begin anew. The
+ * time is only a lower bound. Expiry is measured by the timestamps of log entries, and the gap
+ * between two entries counts as 10 s at most, unless the leader has recorded that the partition was
+ * idle. Ids therefore survive a stop of the whole cluster, and a jump of the clocks costs them at
+ * most 10 s. If writes are more than 10 s apart, or the leader changes, an id can live much longer.
+ * The same holds for sessions and the outcomes of tickets.
  *
- * <p>With {@code StateStore.recording}, an id and its result are a row on disk, and a command that
- * throws leaves its id free for a retry. The leader's {@code id-time-to-live} is then the minimum
- * for all callers. Other state machines keep a bounded number of ids on the heap, for the caller's
- * time.
+ * <p>For a {@code DiskMachine}, an id and its result are a row on disk, and a command that throws
+ * leaves its id free for a retry. The leader's {@code id-time-to-live} is then the minimum for all
+ * callers. Other state machines keep a bounded number of ids on the heap, for the caller's time.
  *
  * <p>An id belongs to its key, with one exception. A log entry identifies its key by the key's
  * 64-bit hash and by a digest of 128 bits. The entry lacks the digest while the cluster is below

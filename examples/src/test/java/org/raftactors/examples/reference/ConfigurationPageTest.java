@@ -90,7 +90,7 @@ class ConfigurationPageTest {
           new Job(
               "Starting, restarting and sleeping",
               "See [many partitions](scaling.md#many-partitions) and [sleep](scaling.md#sleep).",
-              "starts|sleep|determinism|recording|background-work|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
+              "starts|sleep|recording|background-work|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
           new Job(
               "Moving, splitting and merging partitions",
               "See [placement](scaling.md#placing-replicas-and-leaders) and [elastic"
