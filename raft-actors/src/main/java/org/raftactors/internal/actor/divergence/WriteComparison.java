@@ -341,7 +341,8 @@ final class WriteComparison {
   /** Returns the index up to which all members are known to have written the same. */
   private long confirmed() {
     List<ReplicaId> others = others();
-    peers.keySet().retainAll(others);
+    // The verdict stands if its witness leaves, and the stop needs the search with that member.
+    peers.keySet().removeIf(member -> !others.contains(member) && !member.equals(witness));
     long lowest = history.last();
     for (ReplicaId member : others) {
       Peer peer = peers.get(member);

@@ -72,7 +72,7 @@ class WriteComparisonTest {
 
     @Override
     public Configuration members() {
-      return Configuration.ofVoters(IDS);
+      return Configuration.ofVoters(voters);
     }
 
     @Override
@@ -100,6 +100,7 @@ class WriteComparisonTest {
   private final Replica leader = all.get(0);
   private final Replica second = all.get(1);
   private final Replica third = all.get(2);
+  private List<ReplicaId> voters = IDS;
   private Predicate<Sent> lost = sent -> false;
 
   private void apply(long to, Replica odd, long oddAt) {
@@ -161,6 +162,20 @@ class WriteComparisonTest {
       assertThat(replica.stopped).isEmpty();
       assertThat(replica.alarms).hasSize(2).allMatch(text -> text.endsWith("differs is 600."));
     }
+  }
+
+  @Test
+  void outvotedReplica_stops_ifAMemberOfTheMajorityLeavesDuringTheSearch() {
+    lost = sent -> sent.message().kind() == WriteDigests.Kind.ASK;
+    apply(100, third, 50);
+    check();
+    assertThat(third.stopped).isEmpty();
+
+    voters = List.of(leader.id, third.id, new ReplicaId(4));
+    assertThat(third.comparison.isUnconfirmed()).isTrue();
+    third.run(() -> third.comparison.timeIsUp(false));
+
+    assertThat(third.stopped).contains("other writes than most replicas");
   }
 
   @Test
