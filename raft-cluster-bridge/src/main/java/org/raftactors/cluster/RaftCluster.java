@@ -10,21 +10,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
-import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
-import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.internal.operations.moves.NodePlacement;
@@ -59,7 +55,8 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
 public final class RaftCluster {
 
   private final NodeState state;
-  private final Addresses addresses;
+  private final MemberRequests members;
+  private final PairRequests pairs;
   private final NodePlacement placement;
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
@@ -81,7 +78,8 @@ public final class RaftCluster {
     this.post = post;
     this.process = process;
     this.state = state;
-    this.addresses = addresses;
+    this.members = new MemberRequests(state, addresses, this::change);
+    this.pairs = new PairRequests(post, reports);
     this.placement = placement;
     this.reports = reports;
     this.changes = changes;
@@ -158,7 +156,7 @@ public final class RaftCluster {
    *     message is in doubt. Also fails if a partition does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliver(StalledPair pair) {
-    return resumePair(pair, 0);
+    return pairs.resume(pair, 0);
   }
 
   /**
@@ -172,20 +170,7 @@ public final class RaftCluster {
    *     does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliverOld(StalledPair pair) {
-    return resumePair(pair, pair.sent());
-  }
-
-  private CompletionStage<Done> resumePair(StalledPair pair, long confirmed) {
-    return post.redeliver(pair, confirmed)
-        .thenApply(
-            stalled -> {
-              if (!stalled) {
-                throw new IllegalArgumentException(
-                    "the pair of these keys is not stalled. Either it has gone on already, or the"
-                        + " partition or a key is not as the list of stalled pairs shows it");
-              }
-              return Done.getInstance();
-            });
+    return pairs.resume(pair, pair.sent());
   }
 
   /**
@@ -217,9 +202,7 @@ public final class RaftCluster {
    * @return up to 100 pairs of each application; fails if one of their partitions does not answer
    */
   public CompletionStage<List<StalledPair>> cyclingPairs() {
-    return reports
-        .survey(Optional.of(ClusterMap.SYSTEM))
-        .thenCompose(survey -> post.audit().describe(survey.cyclingPairs()));
+    return pairs.cycling();
   }
 
   /**
@@ -229,9 +212,7 @@ public final class RaftCluster {
    * @return up to 16 pairs from each node; fails if one of their partitions does not answer
    */
   public CompletionStage<List<StalledPair>> latePairs() {
-    return reports
-        .survey(Optional.of(ClusterMap.SYSTEM))
-        .thenCompose(survey -> post.audit().describe(survey.latePairs()));
+    return pairs.late();
   }
 
   /**
@@ -246,16 +227,7 @@ public final class RaftCluster {
    *     after any failure
    */
   public CompletionStage<Done> holdPair(StalledPair pair) {
-    return post.hold(pair)
-        .thenApply(
-            held -> {
-              if (!held) {
-                throw new IllegalArgumentException(
-                    "the first key has never sent the second key a message with Rows.send, or a key"
-                        + " has ended and the pair is forgotten");
-              }
-              return Done.getInstance();
-            });
+    return pairs.hold(pair);
   }
 
   /**
@@ -521,6 +493,12 @@ public final class RaftCluster {
                     : CompletableFuture.completedStage(first));
   }
 
+  private CompletionStage<ClusterChange> change(
+      Function<ClusterMap, Optional<SystemCommand>> change) {
+    return ChangeOutcomes.of(
+        changes.get(), started -> started.change(change, ChangeOutcomes.PATIENCE));
+  }
+
   /** {@return the requests of operators about calls} */
   @InternalApi
   public CallControl calls() {
@@ -587,7 +565,8 @@ public final class RaftCluster {
    */
   public CompletionStage<ClusterChange> leave(NodeId node) {
     return ifMayLeave(
-        node, () -> change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE));
+        node,
+        () -> members.change(node, known -> known.as(NodeStanding.LEAVING), NodeStanding.GONE));
   }
 
   private CompletionStage<ClusterChange> ifMayLeave(
@@ -612,25 +591,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> leaveAnyway(NodeId node) {
-    return ifMayLeave(node, () -> leaveWithFewerReplicas(node));
-  }
-
-  private CompletionStage<ClusterChange> leaveWithFewerReplicas(NodeId node) {
-    return change(
-        node,
-        (map, known) -> {
-          long others =
-              map.nodes().stream()
-                  .filter(each -> each.standing() == NodeStanding.UP)
-                  .filter(each -> !each.id().equals(node))
-                  .count();
-          int factor = (int) Math.max(1, Math.min(others, map.replicationFactor()));
-          return known.standing() == NodeStanding.GONE || known.standing() == NodeStanding.LEAVING
-              ? Optional.empty()
-              : Optional.of(
-                  new SystemCommand.PutNode(
-                      map.version(), known.as(NodeStanding.LEAVING), Optional.of(factor)));
-        });
+    return ifMayLeave(node, () -> members.leaveWithFewerReplicas(node));
   }
 
   /**
@@ -643,7 +604,7 @@ public final class RaftCluster {
    */
   public CompletionStage<ClusterChange> stay(NodeId node) {
     // The node may be gone in a newer map than this node has, and that map refuses the change.
-    return change(
+    return members.change(
         node,
         known -> known.standing() == NodeStanding.JOINING ? known : known.as(NodeStanding.UP),
         null);
@@ -657,7 +618,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> drain(NodeId node) {
-    return ifUpgraded(() -> change(node, known -> known.leading(false), null));
+    return ifUpgraded(() -> members.change(node, known -> known.leading(false), null));
   }
 
   /**
@@ -667,7 +628,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> undrain(NodeId node) {
-    return change(node, known -> known.leading(true), null);
+    return members.change(node, known -> known.leading(true), null);
   }
 
   /**
@@ -686,8 +647,8 @@ public final class RaftCluster {
     // Before the level is raised, which cannot be undone.
     if (state.isMapped() && state.map().partition(partition) == null) {
       return refused(ClusterChange.Reason.INVALID, "there is no partition " + partition);
-    } else if (isUnknown(node)) {
-      return noSuchNode(node);
+    } else if (members.isUnknown(node)) {
+      return members.noSuchNode(node);
     }
     return change(
             map ->
@@ -698,22 +659,8 @@ public final class RaftCluster {
         .thenCompose(
             level ->
                 level instanceof ClusterChange.Accepted
-                    ? change(map -> learner(map, partition, node))
+                    ? change(map -> MemberRequests.learner(map, partition, node))
                     : CompletableFuture.completedStage(level));
-  }
-
-  private static Optional<SystemCommand> learner(
-      ClusterMap map, PartitionId partition, NodeId node) {
-    MappedPartition known = map.partition(partition);
-    boolean isThere = known != null && known.replicaOn(node) != null;
-    return isThere
-        ? Optional.empty()
-        : Optional.of(
-            new SystemCommand.Assign(
-                map.version(),
-                partition,
-                Optional.of(new SystemCommand.NewReplica(node, ReplicaRole.LEARNER)),
-                Optional.empty()));
   }
 
   /**
@@ -724,18 +671,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> removeLearner(PartitionId partition, NodeId node) {
-    return change(
-        map ->
-            Optional.ofNullable(map.partition(partition))
-                .map(known -> known.replicaOn(node))
-                .filter(replica -> replica.role() == ReplicaRole.LEARNER)
-                .map(
-                    replica ->
-                        new SystemCommand.Assign(
-                            map.version(),
-                            partition,
-                            Optional.empty(),
-                            Optional.of(replica.id()))));
+    return members.removeLearner(partition, node);
   }
 
   /**
@@ -746,76 +682,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> replicate(int factor) {
-    return ifUpgraded(
-        () ->
-            change(
-                map ->
-                    map.replicationFactor() == factor
-                        ? Optional.empty()
-                        : Optional.of(factor(map, factor))));
-  }
-
-  private static SystemCommand factor(ClusterMap map, long factor) {
-    return new SystemCommand.PutSetting(
-        map.version(), ClusterMap.REPLICATION_FACTOR, String.valueOf(factor));
-  }
-
-  private CompletionStage<ClusterChange> change(
-      NodeId node, Function<MappedNode, MappedNode> changed, @Nullable NodeStanding end) {
-    MappedNode present = state.map().node(node);
-    if (present != null && present.standing() == NodeStanding.GONE && end == null) {
-      return refused(
-          ClusterChange.Reason.INVALID, "node " + node + " has left the cluster for good");
-    }
-    return change(
-        node,
-        (map, known) -> {
-          MappedNode wanted = known.standing() == end ? known : changed.apply(known);
-          return wanted.equals(known)
-              ? Optional.empty()
-              : Optional.of(new SystemCommand.PutNode(map.version(), wanted));
-        });
-  }
-
-  private CompletionStage<ClusterChange> change(
-      NodeId node, BiFunction<ClusterMap, MappedNode, Optional<SystemCommand>> command) {
-    if (isUnknown(node)) {
-      return noSuchNode(node);
-    }
-    // A node that has only the initial map learns during the request which nodes there are.
-    return change(
-            map -> {
-              MappedNode known = map.node(node);
-              return known == null
-                  ? Optional.empty()
-                  : command.apply(map, addresses.withAddress(known));
-            })
-        .thenCompose(
-            outcome ->
-                outcome instanceof ClusterChange.Accepted && isUnknown(node)
-                    ? noSuchNode(node)
-                    : CompletableFuture.completedStage(outcome));
-  }
-
-  private CompletionStage<ClusterChange> change(
-      Function<ClusterMap, Optional<SystemCommand>> change) {
-    return ChangeOutcomes.of(
-        changes.get(), started -> started.change(change, ChangeOutcomes.PATIENCE));
-  }
-
-  private boolean isUnknown(NodeId node) {
-    return state.map().version() > 0 && state.map().node(node) == null;
-  }
-
-  private CompletionStage<ClusterChange> noSuchNode(NodeId node) {
-    List<NodeId> known =
-        state.map().nodes().stream()
-            .filter(each -> each.standing() != NodeStanding.GONE)
-            .map(MappedNode::id)
-            .toList();
-    return refused(
-        ClusterChange.Reason.NO_SUCH_NODE,
-        "there is no node %s: there are %s".formatted(node, known));
+    return ifUpgraded(() -> members.replicate(factor));
   }
 
   /** Nodes of the first release do not read the map, so a decision would have no effect there. */
