@@ -82,8 +82,9 @@ final class CommandWatch {
       boolean isToBlame = charged >= limit;
       // Short pauses delay the hand-over, or else a slow command would pass from leader to leader.
       boolean waits = !isToBlame && now - command.beganAt - charged <= limit / 2;
-      core.excuseMachine(command.beganAt + (waits ? limit + limit / 2 : granted));
-      if (charged >= Math.max(timeout, granted) || (isToBlame && core.givesWayForStall(now))) {
+      core.machine().excuse(command.beganAt + (waits ? limit + limit / 2 : granted));
+      if (charged >= Math.max(timeout, granted)
+          || (isToBlame && core.machine().givesWayForStall(now))) {
         abort(command, now);
       }
     }
@@ -94,8 +95,10 @@ final class CommandWatch {
   private void abort(RunningCommand command, long now) {
     ReplicaLookup lookup = incarnation.blueprint().environment().lookup();
     RuntimeException place = command.timeout();
-    core.excuseMachine(now + GRACE);
-    if (command.key == null || !lookup.allows(Feature.SUSPENDED_KEYS) || !core.canInterpose()) {
+    core.machine().excuse(now + GRACE);
+    if (command.key == null
+        || !lookup.allows(Feature.SUSPENDED_KEYS)
+        || !core.proposals().canInterpose()) {
       command.abort(place, null);
       return;
     }
@@ -107,7 +110,7 @@ final class CommandWatch {
       long position = lookup.keySpace().position(command.key);
       var entry =
           new ExactlyOnceEntry.Plain(position, suspension.request(Suspension.Stage.HANGING, 0));
-      core.interpose(Payload.of(entry.encode()), now);
+      core.proposals().interpose(Payload.of(entry.encode()), now);
       String text = "{} suspends a key, because its {} has run for {} ms. Run explain for the key";
       String label = incarnation.blueprint().label();
       incarnation.monitor().failures().error(text, label, type, charged / MILLI, place);
@@ -120,7 +123,7 @@ final class CommandWatch {
     if (command != null) {
       command.abort(new Declined(RejectCause.COMMAND_FAILED), null);
     }
-    boolean hangs = command != null || core.machineCondition(now) == MachineCondition.STALLED;
+    boolean hangs = command != null || core.machine().condition(now) == MachineCondition.STALLED;
     new EndingHost(system, incarnation, host.progress(), hangs ? 2 * GRACE : stallTimeout).watch();
   }
 }

@@ -206,7 +206,7 @@ final class Effects {
           no.waiter(),
           lacksMachine(no.refusal())
               ? answers.withoutMachine(no.leader())
-              : answers.rejected(no.refusal(), no.leader(), core.retryAfter()));
+              : answers.rejected(no.refusal(), no.leader(), core.proposals().retryAfter()));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       proposalAnswers.tell(unknown.waiter(), CoreAnswers.unknown(unknown.uncertainty()));
     } else if (effect instanceof Effect.RejectRead no) {
@@ -239,7 +239,7 @@ final class Effects {
       CoreAnswers.tell(((Read) waiter).replyTo(), answers.withoutMachine(leader).asReadResult());
     } else {
       monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
-      long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
+      long untilRoom = unanswered.readRetryAfter(core.reads().pending(), now);
       answers.reject((Read) waiter, refusal, leader, untilRoom);
     }
   }
@@ -247,7 +247,7 @@ final class Effects {
   /** The core refuses alike for a transfer and for a leader whose state machine cannot serve. */
   private boolean lacksMachine(Refusal refusal) {
     return refusal == Refusal.TRANSFERRING
-        && core.machineCondition(now) != MachineCondition.SERVING;
+        && core.machine().condition(now) != MachineCondition.SERVING;
   }
 
   /** Has a read answered from what is applied, behind everything that was handed over so far. */

@@ -25,8 +25,8 @@ final class EmptyStartLog {
   /** Returns the reason for the replica's status, and logs it if the wait is long. */
   StatusDetail explain(RaftCore core, long now) {
     String reason = RejectCause.REPLICA_EMPTY.description();
-    if (!core.unheardVoters().isEmpty()) {
-      reason += " It has no answer from " + core.unheardVoters() + ".";
+    if (!core.doubts().unheardVoters().isEmpty()) {
+      reason += " It has no answer from " + core.doubts().unheardVoters() + ".";
     }
     if (now >= warnsAt) {
       log.warn("{}: {}", label, reason);

@@ -69,7 +69,7 @@ final class FirstElection {
   }
 
   private StartGate.Stage stage(long now) {
-    return switch (core.machineCondition(now)) {
+    return switch (core.machine().condition(now)) {
       case STARTING, INSTALLING -> StartGate.Stage.VOTING;
       case MISSING, BLOCKED, STALLED -> StartGate.Stage.OVER;
       case SERVING -> {

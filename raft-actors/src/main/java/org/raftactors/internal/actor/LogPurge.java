@@ -25,7 +25,7 @@ final class LogPurge {
   void receive(PurgeLog request, DurableState durable, long now) {
     ActorRef<String> replyTo = request.replyTo();
     if (request.snapshot() == null) {
-      core.read(new ReplicaLog.Confirmation(confirmed -> mark(confirmed, replyTo)), now);
+      core.reads().read(new ReplicaLog.Confirmation(confirmed -> mark(confirmed, replyTo)), now);
     } else if (deletion.markedIndex() == 0) {
       replyTo.tell("the replica has restarted during the purge");
     } else if (deletion.hasPassedMark()) {

@@ -56,7 +56,7 @@ final class MachineWatch {
         blueprint.label(),
         words(message, "see the replica's status"));
     unanswered.abandonEntries();
-    core.machineBlocked(now);
+    core.machine().blocked(now);
   }
 
   /** The host waits at a merge, for the source's snapshot or for one of its leader. */
@@ -64,14 +64,14 @@ final class MachineWatch {
     missing = message;
     log.warn("{}: {}", blueprint.label(), words(message));
     unanswered.abandonEntries();
-    core.machineLacks(message.index(), now);
+    core.machine().lacks(message.index(), now);
   }
 
   /** The source's snapshot has come. It is too late once that of the leader is being installed. */
   void found(ActorRef<HostMessage> host, RaftCore core, long now) {
-    if (core.machineCondition(now) == MachineCondition.MISSING) {
+    if (core.machine().condition(now) == MachineCondition.MISSING) {
       host.tell(HostMessage.Resume.INSTANCE);
-      core.machineResumes(now);
+      core.machine().resumes(now);
     }
   }
 
@@ -81,13 +81,13 @@ final class MachineWatch {
    * what it can by itself.
    */
   static long goal(RaftCore core, long now) {
-    return core.machineCondition(now) == MachineCondition.MISSING ? 0 : core.commitIndex();
+    return core.machine().condition(now) == MachineCondition.MISSING ? 0 : core.commitIndex();
   }
 
   /** The state of a replica with a core. One without its state machine is not ready, but votes. */
   PartitionStatus status(
       RaftCore core, long now, String detail, SnapshotCoordinator snapshots, long readersHoldFrom) {
-    boolean isStarting = core.machineCondition(now) == MachineCondition.STARTING;
+    boolean isStarting = core.machine().condition(now) == MachineCondition.STARTING;
     return Statuses.running(
         blueprint.spec(),
         core.status(),
@@ -102,7 +102,7 @@ final class MachineWatch {
 
   /** Reason for not serving, empty if it serves. */
   StatusDetail detail(RaftCore core, long now, Supplier<StatusDetail> stepOfStart) {
-    MachineCondition condition = core.machineCondition(now);
+    MachineCondition condition = core.machine().condition(now);
     return switch (condition) {
       case SERVING -> StatusDetail.NONE;
       case STARTING -> unlessHanging(stepOfStart.get(), now);

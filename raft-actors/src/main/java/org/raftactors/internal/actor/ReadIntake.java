@@ -44,15 +44,15 @@ final class ReadIntake {
   }
 
   void read(RaftCore core, Effects effects, Read read, long now) {
-    unanswered.readArrives(core.pendingReads(), now);
+    unanswered.readArrives(core.reads().pending(), now);
     if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
       monitor.rejected(RejectReason.OVERLOADED, 1);
-      long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
+      long untilRoom = unanswered.readRetryAfter(core.reads().pending(), now);
       answers.reject(read, Refusal.OVERLOADED, core.leader(), untilRoom);
     } else if (read.level() instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
       readAtLeast(core, read, stale.token().get(), now);
     } else if (read.level() instanceof ReadLevel.Stale
-        && core.machineCondition(now) == MachineCondition.STARTING) {
+        && core.machine().condition(now) == MachineCondition.STARTING) {
       monitor.rejected(RejectReason.RESTORING, 1);
       CoreAnswers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale && WatchRequest.isIn(read.query())) {
@@ -64,10 +64,10 @@ final class ReadIntake {
           && answersSoon(core, now)
           && isRecent(core, stale, now)) {
         effects.serve(read);
-      } else if (core.isStaleFromRest(now)
-          && core.machineCondition(now) == MachineCondition.SERVING
+      } else if (core.reads().isStaleFromRest(now)
+          && core.machine().condition(now) == MachineCondition.SERVING
           && blueprint.logStore().mayPromise(system)) {
-        core.read(strict(read), now);
+        core.reads().read(strict(read), now);
       } else {
         monitor.rejected(RejectReason.UNAVAILABLE, 1);
         RejectCause cause =
@@ -78,13 +78,13 @@ final class ReadIntake {
       }
     } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
       LogPosition leased =
-          core.leasedCommit(now, blueprint.environment().clock().wallClockMillis());
+          core.reads().leasedCommit(now, blueprint.environment().clock().wallClockMillis());
       if (leased != null) {
         monitor.node().count(Counter.LEASE_READS);
       }
-      core.read(read, leased, now);
+      core.reads().read(read, leased, now);
     } else {
-      core.read(read, now);
+      core.reads().read(read, now);
     }
   }
 
@@ -93,8 +93,8 @@ final class ReadIntake {
    * to another replica, so it is not counted.
    */
   private void watch(RaftCore core, Effects effects, Read read, ReadLevel.Stale stale, long now) {
-    if (core.machineCondition(now) == MachineCondition.SERVING
-        && (isRecent(core, stale, now) || core.isStaleFromRest(now))) {
+    if (core.machine().condition(now) == MachineCondition.SERVING
+        && (isRecent(core, stale, now) || core.reads().isStaleFromRest(now))) {
       effects.serve(read);
     } else {
       CoreAnswers.reject(read, RejectCause.REPLICA_LAGGING, core.leader(), answers.afterElection());
@@ -108,7 +108,7 @@ final class ReadIntake {
 
   private boolean isRecent(RaftCore core, ReadLevel.Stale stale, long now) {
     readClocks(now);
-    long age = core.stalenessNanos(now);
+    long age = core.reads().stalenessNanos(now);
     return age <= ReplicaClock.nanosOf(stale.maxLag()) - missed.since(now - age);
   }
 
@@ -120,7 +120,8 @@ final class ReadIntake {
     boolean isOwn =
         token.partition().equals(blueprint.spec().partition())
             && token.generation() <= core.members().fence().generation();
-    core.read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
+    core.reads()
+        .read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
   }
 
   /** A state machine that is blocked before it is far enough would still answer a stale read. */
@@ -135,7 +136,7 @@ final class ReadIntake {
 
   /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */
   private static boolean answersSoon(RaftCore core, long now) {
-    return switch (core.machineCondition(now)) {
+    return switch (core.machine().condition(now)) {
       case SERVING, BLOCKED -> true;
       case STARTING, MISSING, INSTALLING -> false;
       case STALLED -> core.role() == Role.LEADER && core.status().configuration().hasOneVoter();

@@ -203,18 +203,18 @@ final class RunningReplica<C, Q, R> {
         blueprint.logStore() instanceof KeptJournals kept
             && kept.isEmptyJournalNew(context.getSystem());
     if (recovered.isEmpty() && blueprint.spec().founding() && !isSurelyNew) {
-      core.distrustEmptyJournal(random);
+      core.doubts().distrustEmptyJournal(random);
     }
     if (blueprint.logStore().mayLackEnd(context.getSystem(), blueprint.spec().persistenceId())) {
       // A replica writes a new term before it acknowledges an entry, and no term is ever lost.
       if (recovered.isEmpty()) {
         blueprint.logStore().caughtUp(context.getSystem(), blueprint.spec().persistenceId());
       } else {
-        core.distrustEnd();
+        core.doubts().distrustEnd();
       }
     }
     if (TestClock.of(context.getSystem()) != null) {
-      core.followClockOfTest();
+      core.clock().followClockOfTest();
     }
     core.tick(now, clock.steadyMillis()); // its first answer tells its clock
     return core;
@@ -236,7 +236,7 @@ final class RunningReplica<C, Q, R> {
       return nextWrite();
     }
     long now = clock.nanos();
-    core.readClocks(now, clock.steadyMillis(), clock.wallClockMillis());
+    core.clock().read(now, clock.steadyMillis(), clock.wallClockMillis());
     unanswered.tellProgress(core, now);
     if (fromPeer(message, now)) {
       watch.count(Counter.PEER_MESSAGES);
@@ -270,7 +270,7 @@ final class RunningReplica<C, Q, R> {
   }
 
   private boolean waitsEmpty() {
-    return core.leader() == null && core.mayHaveForgotten();
+    return core.leader() == null && core.doubts().mayHaveForgotten();
   }
 
   /** Rejects a proposal that this leader must not put into its log, and returns true then. */
@@ -369,7 +369,7 @@ final class RunningReplica<C, Q, R> {
     if (message instanceof ShellMessage.Applied applied) {
       unanswered.applied(applied.index());
       start.applied(applied.index(), applied.bytes());
-      core.applied(applied.index(), now);
+      core.machine().applied(applied.index(), now);
     } else if (message instanceof ShellMessage.Tick) {
       commandWatch.tick(timerAt, now);
       timerAt = NEVER;
@@ -385,7 +385,7 @@ final class RunningReplica<C, Q, R> {
       effects.written(write, now);
     } else if (message instanceof ShellMessage.Fetched fetched) {
       effects.check(fetched);
-      core.fetched(fetched.fetch(), fetched.entries(), now);
+      core.log().fetched(fetched.fetch(), fetched.entries(), now);
     } else if (message instanceof ShellMessage.LogRead read) {
       logReaders.found(read);
     } else if (message instanceof ShellMessage.Digested own) {
@@ -422,14 +422,14 @@ final class RunningReplica<C, Q, R> {
    */
   private void machineStarts(StateMachineRecovery.Done<?, ?, ?> done, long now) {
     RecoveredStateMachine.Outcome<?, ?, ?> outcome =
-        recovery.finish(done, core.base().position().index());
+        recovery.finish(done, core.log().base().position().index());
     awaitsDiscard = false;
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);
     machineWatch.started(machine.traits());
-    core.machineIsTimeless(machine.traits().timeless());
+    core.machine().setTimeless(machine.traits().timeless());
     writeChecks.machineStarted(machine, effects.seat().digests(), now);
-    core.machineStarted(machine.position(), outcome.timestampMillis(), now);
+    core.machine().started(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     var surroundings =
         new StateMachineHost.Surroundings(
@@ -466,7 +466,7 @@ final class RunningReplica<C, Q, R> {
     writeNextQueued = false;
     long now = clock.nanos();
     long wallClock = clock.steadyMillis();
-    core.readClocks(now, wallClock, clock.wallClockMillis());
+    core.clock().read(now, wallClock, clock.wallClockMillis());
     core.drained(now, wallClock);
     effects.execute(now);
     PendingWrite write = core.nextWrite(now, wallClock);
@@ -509,8 +509,8 @@ final class RunningReplica<C, Q, R> {
     writeChecks.stepEnded(now);
     logReaders.wake();
     purge.stepEnded();
-    core.expectReaders(logReaders.areThere());
-    core.limitTail(tails.share());
+    core.memory().expectReaders(logReaders.areThere());
+    core.memory().limitTail(tails.share());
     memory.stepEnded(core);
     // A sleeper has no later step that would publish this one.
     boolean sleepIsNews = sleep.stepEnded() || core.asleep() != null;

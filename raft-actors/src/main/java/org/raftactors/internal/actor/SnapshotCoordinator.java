@@ -196,11 +196,11 @@ final class SnapshotCoordinator {
    * is committed.
    */
   void asked(TakeSnapshot request, long now) {
-    if (core.machineCondition(now) == MachineCondition.STARTING) {
+    if (core.machine().condition(now) == MachineCondition.STARTING) {
       CoreAnswers.notTaken(
           request, SnapshotResult.Reason.RESTORING, "its state machine is not there yet");
     } else if (request.upToDate()) {
-      core.read(request, now); // and then take()
+      core.reads().read(request, now); // and then take()
     } else {
       take(request);
     }
@@ -249,11 +249,11 @@ final class SnapshotCoordinator {
     if (message.body() instanceof SnapshotMessage.Offer offer
         && message.to().equals(blueprint.spec().self())
         && message.group() == PeerMessage.group(blueprint.spec())) {
-      MachineCondition condition = core.machineCondition(now);
+      MachineCondition condition = core.machine().condition(now);
       boolean stateIsHere =
           condition == MachineCondition.STARTING
               || (condition != MachineCondition.MISSING
-                  && core.appliedIndex() >= core.base().position().index());
+                  && core.appliedIndex() >= core.log().base().position().index());
       if (stateIsHere && core.commitIndex() >= offer.position().index()) {
         end(message, offer, SnapshotMessage.Outcome.DELIVERED);
       } else if (children == null) {
@@ -302,12 +302,12 @@ final class SnapshotCoordinator {
       if (info.hosted()) {
         exactlyOnceFrom = Math.min(exactlyOnceFrom, info.position().index());
       }
-      core.snapshotReceived(
-          received.term(), info.header().base(), info.header().timestampMillis(), now);
+      core.snapshots()
+          .received(received.term(), info.header().base(), info.header().timestampMillis(), now);
     } else if (event instanceof SnapshotEvent.ReceiveFailed) {
       progress = null;
     } else if (event instanceof SnapshotEvent.Installed installed) {
-      core.snapshotInstalled(installed.snapshot().position().index(), now);
+      core.snapshots().installed(installed.snapshot().position().index(), now);
       saved(installed.snapshot(), installed.snapshot().position().index(), durable, now);
     } else if (event instanceof SnapshotEvent.InstallFailed failed) {
       // The next incarnation takes an older one, or asks the leader for another.
@@ -328,7 +328,7 @@ final class SnapshotCoordinator {
     if (children != null) {
       children.ended(ended);
     }
-    core.snapshotSent(ended.to(), ended.term(), ended.index(), ended.delivered(), now);
+    core.snapshots().sent(ended.to(), ended.term(), ended.index(), ended.delivered(), now);
   }
 
   /**
@@ -372,11 +372,12 @@ final class SnapshotCoordinator {
     newest = info;
     readers.noteSnapshot();
     long heldFrom = Math.max(readers.keptFrom(now), retention.readersFrom(durable));
-    core.snapshotSaved(
-        retention
-            .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)
-            .keepingFrom(heldFrom),
-        now);
+    core.snapshots()
+        .saved(
+            retention
+                .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)
+                .keepingFrom(heldFrom),
+            now);
   }
 
   /** The state machine has begun, perhaps with a snapshot: does what a crash cut short. */

@@ -23,7 +23,7 @@ public sealed interface Effect {
   record Send(ReplicaId to, RaftMessage message) implements Effect {}
 
   /**
-   * Give entries to the state machine, answer their waiters, then call {@link RaftCore#applied}.
+   * Give entries to the state machine, answer their waiters, then call {@link CoreMachine#applied}.
    *
    * @param batch the entries
    */
@@ -67,7 +67,7 @@ public sealed interface Effect {
 
   /**
    * Read entries back from the journal that are no longer in memory, then call {@link
-   * RaftCore#fetched}, with what was found or with an empty list after a failure; an empty list is
+   * CoreLog#fetched}, with what was found or with an empty list after a failure; an empty list is
    * asked for again later. At most one fetch is open for each receiver.
    *
    * @param receiver the follower that lacks them, or null for the state machine
@@ -80,14 +80,13 @@ public sealed interface Effect {
       implements Effect {}
 
   /**
-   * Send the newest snapshot, then call {@link RaftCore#snapshotSent}: the log no longer reaches
-   * back to what the follower lacks, or is larger than the snapshot. At most one is under way for
-   * each follower and term; it is of no use any more once this replica has ceased to lead in that
-   * term. Whatever becomes of it, {@code snapshotSent} is called once, and only after the
-   * follower's core has handled {@link RaftCore#snapshotReceived} it counts as delivered, also if
-   * the follower had the file before. The snapshot is chosen while this replica leads in the term
-   * and is the same to the end of the transfer: the follower concludes from the term that all in it
-   * is committed.
+   * Send the newest snapshot, then call {@link CoreSnapshots#sent}: the log no longer reaches back
+   * to what the follower lacks, or is larger than the snapshot. At most one is under way for each
+   * follower and term; it is of no use any more once this replica has ceased to lead in that term.
+   * Whatever becomes of it, {@code snapshotSent} is called once, and only after the follower's core
+   * has handled {@link CoreSnapshots#received} it counts as delivered, also if the follower had the
+   * file before. The snapshot is chosen while this replica leads in the term and is the same to the
+   * end of the transfer: the follower concludes from the term that all in it is committed.
    *
    * @param to the follower
    * @param atLeastIndex lowest index that the snapshot must include; if there is none, one is taken
@@ -97,7 +96,7 @@ public sealed interface Effect {
 
   /**
    * Replace the state machine by the snapshot that was received, after all that was handed over
-   * before, then call {@link RaftCore#snapshotInstalled}. The log stands on it durably.
+   * before, then call {@link CoreSnapshots#installed}. The log stands on it durably.
    *
    * @param base the snapshot
    */
@@ -140,10 +139,10 @@ public sealed interface Effect {
 
   /**
    * Say that the journal may be trusted again: whatever its end lacked is there, see {@link
-   * RaftCore#distrustEnd}. Not before that was called.
+   * CoreDoubts#distrustEnd}. Not before that was called.
    */
   record CaughtUp() implements Effect {}
 
-  /** Has the state machine evaluate a round. Answered by {@link RaftCore#evaluated}. */
+  /** Has the state machine evaluate a round. Answered by {@link CoreProposals#evaluated}. */
   record Evaluate(Round round) implements Effect {}
 }

@@ -44,7 +44,7 @@ class EmptyStartTest {
     RaftCore core =
         new RaftCore(
             SETTINGS, ids.get(0), DurableState.initial(base), RaftLog.empty(base), random, 0);
-    core.distrustEmptyJournal(random);
+    core.doubts().distrustEmptyJournal(random);
     core.tick(0);
     for (RaftMessage message : sent(core)) {
       if (message instanceof AppendRequest append) {
@@ -72,19 +72,19 @@ class EmptyStartTest {
 
   @Test
   void onlyVoter_foundsAtOnce() {
-    assertThat(start(1).mayHaveForgotten()).isFalse();
+    assertThat(start(1).doubts().mayHaveForgotten()).isFalse();
   }
 
   @Test
   void founder_writesNothing_whileItWaitsForAllOthers() {
     RaftCore core = start(3);
     answer(core, 2, 0, 0);
-    assertThat(core.unheardVoters()).containsExactly(new ReplicaId(3));
-    assertThat(core.mayHaveForgotten()).isTrue();
+    assertThat(core.doubts().unheardVoters()).containsExactly(new ReplicaId(3));
+    assertThat(core.doubts().mayHaveForgotten()).isTrue();
 
     answer(core, 3, 0, 0);
 
-    assertThat(core.mayHaveForgotten()).isFalse();
+    assertThat(core.doubts().mayHaveForgotten()).isFalse();
     assertThat(core.wantsWrite()).isFalse();
   }
 
@@ -94,7 +94,7 @@ class EmptyStartTest {
     answer(core, 2, 1, 0);
     answer(core, 3, 0, 0);
 
-    assertThat(core.mayHaveForgotten()).isFalse();
+    assertThat(core.doubts().mayHaveForgotten()).isFalse();
     assertThat(core.hardState()).isEqualTo(new HardState(1_001, null));
   }
 
@@ -108,7 +108,7 @@ class EmptyStartTest {
 
     assertThat(core.leader()).isNull();
     assertThat(core.hardState()).isEqualTo(HardState.INITIAL);
-    assertThat(core.mayHaveForgotten()).isTrue();
+    assertThat(core.doubts().mayHaveForgotten()).isTrue();
   }
 
   @Test
@@ -121,7 +121,7 @@ class EmptyStartTest {
     answer(core, 2, 0, 0);
     answer(core, 3, 0, 0);
 
-    assertThat(core.unheardVoters()).hasSize(2);
+    assertThat(core.doubts().unheardVoters()).hasSize(2);
   }
 
   @Test

@@ -42,7 +42,7 @@ class FirstCampaignTest {
     RaftCore core =
         new RaftCore(
             SETTINGS, SELF, durable, RaftLog.empty(durable.base()), new SplittableRandom(1), 0);
-    core.machineStarted(durable.base().position(), 1_000, 0);
+    core.machine().started(durable.base().position(), 1_000, 0);
     return core;
   }
 

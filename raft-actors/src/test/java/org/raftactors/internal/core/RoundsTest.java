@@ -49,7 +49,7 @@ class RoundsTest {
 
   @BeforeEach
   void leadAndBeginARound() {
-    core.evaluateProposals(true, now);
+    core.proposals().evaluate(true, now);
     now = core.nextDeadline();
     core.tick(now, 0);
     receive(new PreVoteResponse(1, true));
@@ -76,7 +76,8 @@ class RoundsTest {
   }
 
   private void answer(int round, int records) {
-    core.evaluated(rounds.get(round), Collections.nCopies(records, Payload.of(new byte[1])), now);
+    core.proposals()
+        .evaluated(rounds.get(round), Collections.nCopies(records, Payload.of(new byte[1])), now);
     settle();
   }
 
@@ -145,7 +146,7 @@ class RoundsTest {
 
   @Test
   void endOfRecording_appendsNothingThatWasAdmittedForARound() {
-    core.evaluateProposals(false, now);
+    core.proposals().evaluate(false, now);
 
     assertRefused(Refusal.TRANSFERRING, 1);
   }

@@ -65,13 +65,13 @@ class TailLimitTest {
   void appliedEntries_takeLittleOfASmallShare() {
     RaftCore core = Cores.started(SETTINGS, SELF, fill(), log, 100, new SplittableRandom(1), 0);
 
-    core.limitTail(100 * APPEND);
+    core.memory().limitTail(100 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);
-    core.expectReaders(true);
-    core.limitTail(20 * APPEND);
+    core.memory().expectReaders(true);
+    core.memory().limitTail(20 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);
-    core.expectReaders(false);
-    core.limitTail(10 * APPEND);
+    core.memory().expectReaders(false);
+    core.memory().limitTail(10 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(1L, APPEND / 5L);
   }
 
@@ -80,9 +80,9 @@ class TailLimitTest {
     RaftCore core = new RaftCore(SETTINGS, SELF, fill(), log, new SplittableRandom(1), 0);
     assertThat(log.bytesInMemory()).isGreaterThan(5 * APPEND);
 
-    core.limitTail(5 * APPEND);
+    core.memory().limitTail(5 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(4L * APPEND, 5L * APPEND);
-    core.limitTail(1); // one append stays in any case
+    core.memory().limitTail(1); // one append stays in any case
     assertThat(log.bytesInMemory()).isBetween(1L, (long) APPEND);
   }
 }

@@ -166,7 +166,7 @@ public final class WriteChecks implements WriteComparison.Shell {
       start = null;
     }
     // Replicas that start at different indexes can compare only when a leader has caught them up.
-    core.withholdMachine(withheld, !comparison(now).isDisputed());
+    core.machine().withhold(withheld, !comparison(now).isDisputed());
     return withheld != before;
   }
 
@@ -268,7 +268,7 @@ public final class WriteChecks implements WriteComparison.Shell {
     WriteAlarms.get(context.getSystem()).writesDiffer(label + " " + text);
     AlarmCounters.get(context.getSystem()).stateDiffers();
     String scope =
-        core.evaluatesProposals()
+        core.proposals().areEvaluated()
             ? " Recorded outcomes differ only through damage or a bug of Raft Actors, so keep the"
                 + " files. The rest applies only to commands from before the switch to recording."
             : "";

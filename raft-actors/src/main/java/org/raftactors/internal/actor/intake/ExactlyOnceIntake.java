@@ -124,7 +124,7 @@ final class ExactlyOnceIntake {
 
   static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint, RaftCore core) {
     return blueprint.settings().hostedEntries()
-        || core.evaluatesProposals()
+        || core.proposals().areEvaluated()
         || blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES);
   }
 
@@ -146,7 +146,7 @@ final class ExactlyOnceIntake {
   void stepEnded(long now) {
     TakenNumbers taken = numbers;
     if (taken != null) {
-      taken.keepBetween(core.appliedIndex(), core.lastProposedIndex());
+      taken.keepBetween(core.appliedIndex(), core.proposals().lastProposedIndex());
       boolean silent = now - numbersUsedAt > blueprint.settings().core().electionTimeoutMax();
       if (core.role() != Role.LEADER || (silent && taken.isIdle())) {
         numbers = null;
@@ -176,7 +176,7 @@ final class ExactlyOnceIntake {
     Sorting(ProposeExactlyOnce batch, boolean budgetIsFull, long now) {
       this.batch = batch;
       this.budgetIsFull = budgetIsFull;
-      this.refusesAll = !core.latestFence().admits(batch.generation());
+      this.refusesAll = !core.log().latestFence().admits(batch.generation());
       this.now = now;
     }
 
@@ -184,7 +184,8 @@ final class ExactlyOnceIntake {
       Payload request = batch.requests().get(place);
       if (check.isTooLarge(request)) {
         refuse(place, Refusal.TOO_LARGE);
-      } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
+      } else if (refusesAll
+          || core.proposals().refuses(request.length(), proposals.size(), bytes, now)) {
         refusesAll = true;
         add(place, request, null); // the core tells why
       } else {
@@ -226,9 +227,9 @@ final class ExactlyOnceIntake {
         if (!taken.admits(numbered)) {
           refuse(place, Refusal.OVERLOADED);
         } else if (addIfReadable(place, entry)) {
-          taken.took(numbered, core.lastProposedIndex() + proposals.size());
+          taken.took(numbered, core.proposals().lastProposedIndex() + proposals.size());
         }
-      } else if (core.evaluatesProposals() && StoredIds.covers(entry)) {
+      } else if (core.proposals().areEvaluated() && StoredIds.covers(entry)) {
         // A retry gets its answer even from a build that cannot read its command.
         add(place, withLifetime(place, entry), null);
       } else {
@@ -257,7 +258,7 @@ final class ExactlyOnceIntake {
 
     private void followMessages(@Nullable Packet packet) {
       if (packet != null && packet.kind() == Packet.Kind.DELIVER) {
-        packet.letters().forEach(letter -> core.followMessage(letter.sentAt()));
+        packet.letters().forEach(letter -> core.clock().followMessage(letter.sentAt()));
       }
     }
 
@@ -291,7 +292,7 @@ final class ExactlyOnceIntake {
       monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
       refusals.tell(
           new ExactlyOnceRequest(batch, place, null),
-          answers.rejected(refusal, core.leader(), core.retryAfter()));
+          answers.rejected(refusal, core.leader(), core.proposals().retryAfter()));
     }
   }
 }

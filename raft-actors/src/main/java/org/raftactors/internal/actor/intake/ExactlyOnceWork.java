@@ -110,7 +110,7 @@ public final class ExactlyOnceWork {
   public boolean receive(RaftPartition.Command message, long now) {
     if (message instanceof ShellMessage.Evaluated evaluated) {
       plain.stepEnded(core, now); // The disk may have filled up during the round.
-      core.evaluated(evaluated.round(), evaluated.records(), now);
+      core.proposals().evaluated(evaluated.round(), evaluated.records(), now);
     } else if (message instanceof ShellMessage.Completed completed) {
       commits.completed(completed, now);
     } else if (message instanceof ShellMessage.Due due) {
@@ -147,7 +147,8 @@ public final class ExactlyOnceWork {
       refuseWaiting(answers.rejected(Refusal.NOT_LEADER, core.leader(), 0));
     }
     if (testClock != null) {
-      boolean writes = timers.isFiring() || core.appliedIndex() < core.lastProposedIndex();
+      boolean writes =
+          timers.isFiring() || core.appliedIndex() < core.proposals().lastProposedIndex();
       testClock.work().note(this, writes && core.role() == Role.LEADER);
     }
   }

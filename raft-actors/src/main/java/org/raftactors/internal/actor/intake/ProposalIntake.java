@@ -82,7 +82,7 @@ public final class ProposalIntake {
     }
     if (admits(core)) {
       Payload command = propose.command();
-      if (core.refuses(command.length(), 0, 0, now)) {
+      if (core.proposals().refuses(command.length(), 0, 0, now)) {
         // The core tells why.
         core.propose(new Proposal(command, propose, EntryKind.COMMAND, generation), now);
         return;
@@ -129,7 +129,8 @@ public final class ProposalIntake {
     boolean refusesAll = false;
     for (int i = 0; i < commands.size(); i++) {
       Payload command = commands.get(i);
-      boolean looksAtIt = !refusesAll && !core.refuses(command.length(), ahead, bytesAhead, now);
+      boolean looksAtIt =
+          !refusesAll && !core.proposals().refuses(command.length(), ahead, bytesAhead, now);
       refusesAll |= !looksAtIt && !commandCheck.isTooLarge(command);
       Object decoded = looksAtIt ? decode(core, command, batch.replyTo()) : null;
       BatchedCommand waiter = new BatchedCommand(batch, i, decoded);
@@ -184,8 +185,8 @@ public final class ProposalIntake {
    * committed, which may take long. If the disk fills up meanwhile, the journal would refuse them.
    */
   public void stepEnded(RaftCore core, long now) {
-    if (core.hasGathered() && !blueprint.logStore().hasRoomToFinish(system)) {
-      core.refuseGatheredForSpace(now);
+    if (core.proposals().hasGathered() && !blueprint.logStore().hasRoomToFinish(system)) {
+      core.proposals().refuseGatheredForSpace(now);
     }
   }
 

@@ -85,14 +85,14 @@ final class QuietTime {
   /** Takes the next step. Called after each input. */
   void advance(ExactlyOnceProgress table, long now) {
     boolean expires = table.usage().sessions() > 0 || !table.expiry().equals(Expiry.NONE);
-    if (!expires || core.role() != Role.LEADER || core.latestFence().sealed()) {
+    if (!expires || core.role() != Role.LEADER || core.log().latestFence().sealed()) {
       stop();
       return;
     }
     holdsIdRows = table.idRowsMillis() >= 0;
     long millis = millisAt(now);
-    if (core.lastProposedIndex() != lastIndex) {
-      lastIndex = core.lastProposedIndex();
+    if (core.proposals().lastProposedIndex() != lastIndex) {
+      lastIndex = core.proposals().lastProposedIndex();
       quietSince = millis;
       notBefore = millis;
     }
@@ -144,12 +144,12 @@ final class QuietTime {
     core.wake(WakeCause.REQUEST, now);
     if (ExactlyOnceIntake.isAdmitted(blueprint, core)
         && core.appliedIndex() >= lastIndex
-        && core.machineCondition(now) == MachineCondition.SERVING
-        && !core.refuses(entry.length(), 0, 0, now)
+        && core.machine().condition(now) == MachineCondition.SERVING
+        && !core.proposals().refuses(entry.length(), 0, 0, now)
         && intake.admitsOwnEntry(core, now)) {
       ProposeExactlyOnce own =
           new ProposeExactlyOnce(0, List.of(entry), context.getSystem().ignoreRef());
-      long generation = core.latestFence().generation();
+      long generation = core.log().latestFence().generation();
       core.propose(
           new Proposal(entry, new ExactlyOnceRequest(own, 0, null), EntryKind.HOSTED, generation),
           now);

@@ -60,8 +60,8 @@ final class RecordingMode {
   /** Called after each input of the core. */
   void follow(ExactlyOnceProgress applied, long now) {
     boolean records = wanted || applied.idRowsMillis() >= 0;
-    if (records != core.evaluatesProposals()) {
-      core.evaluateProposals(records, now);
+    if (records != core.proposals().areEvaluated()) {
+      core.proposals().evaluate(records, now);
       lookup.needs(Feature.RECORDING);
     }
     if (asksPeersForCalls
@@ -90,7 +90,7 @@ final class RecordingMode {
 
   /** True while this leader must accept no write and fire no timer. */
   boolean lacksLevel() {
-    if (allowed || !core.evaluatesProposals() || core.role() != Role.LEADER) {
+    if (allowed || !core.proposals().areEvaluated() || core.role() != Role.LEADER) {
       return false;
     }
     allowed = lookup.allows(Feature.RECORDING) && (lookup.node().isPresent() || peersMayRead());

@@ -65,14 +65,14 @@ final class TimerFiring {
 
   /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
   void advance(long nextDueMillis, long now) {
-    if (nextDueMillis == NEVER || core.role() != Role.LEADER || core.latestFence().sealed()) {
+    if (nextDueMillis == NEVER || core.role() != Role.LEADER || core.log().latestFence().sealed()) {
       stop();
     } else if (!due.isEmpty()) {
       propose(now);
     } else if (nextDueMillis < timerFor
         && isRoundOver()
-        && core.machineCondition(now) == MachineCondition.SERVING) {
-      long logMillis = core.logTimeMillis(now);
+        && core.machine().condition(now) == MachineCondition.SERVING) {
+      long logMillis = core.clock().logTimeMillis(now);
       if (nextDueMillis <= logMillis) {
         asking = true;
         incarnation
@@ -97,7 +97,8 @@ final class TimerFiring {
 
   /** The core may refuse what it has taken and not appended yet: then the log ends earlier. */
   private boolean isRoundOver() {
-    return !asking && core.appliedIndex() >= Math.min(proposedIndex, core.lastProposedIndex());
+    return !asking
+        && core.appliedIndex() >= Math.min(proposedIndex, core.proposals().lastProposedIndex());
   }
 
   private void schedule(long dueMillis, long waitMillis) {
@@ -126,12 +127,12 @@ final class TimerFiring {
   /** A timer fires even if max-entry-bytes was lowered after it was set. */
   private boolean hasRoomFor(Payload entry, long now) {
     int maxBytes = incarnation.blueprint().settings().core().maxEntryBytes();
-    return !core.refuses(Math.min(entry.length(), maxBytes), 0, 0, now);
+    return !core.proposals().refuses(Math.min(entry.length(), maxBytes), 0, 0, now);
   }
 
   private void propose(long now) {
     core.wake(WakeCause.REQUEST, now); // also without room: only a later step tries again
-    if (core.timeMayLeap(now)) {
+    if (core.clock().timeMayLeap(now)) {
       return; // The core could refuse the entries, and each refusal would begin another round.
     }
     while (!due.isEmpty() && hasRoomFor(due.getFirst(), now) && intake.admitsOwnEntry(core, now)) {
@@ -140,9 +141,9 @@ final class TimerFiring {
           new ProposeExactlyOnce(0, List.of(entry), context.getSystem().ignoreRef());
       ExactlyOnceRequest nobody = new ExactlyOnceRequest(own, 0, null);
       // If the timer has moved to a child meanwhile, this entry has no effect.
-      long generation = core.latestFence().generation();
+      long generation = core.log().latestFence().generation();
       core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);
-      proposedIndex = core.lastProposedIndex();
+      proposedIndex = core.proposals().lastProposedIndex();
     }
   }
 

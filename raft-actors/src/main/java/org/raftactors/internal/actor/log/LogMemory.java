@@ -33,11 +33,11 @@ public final class LogMemory {
   }
 
   public void stepEnded(RaftCore core) {
-    long held = core.backlogBytes() / STEP * STEP;
+    long held = core.memory().backlogBytes() / STEP * STEP;
     backlog.set(held);
-    tail.set(Math.max(0, core.bytesInMemory() - held) / STEP * STEP);
+    tail.set(Math.max(0, core.memory().bytesInMemory() - held) / STEP * STEP);
     long free = Math.max(LEAST_BYTES, backlog.room() - held);
-    core.limitBacklog(added > 0 ? Math.min(free, USUAL_BYTES) + added : free);
+    core.memory().limitBacklog(added > 0 ? Math.min(free, USUAL_BYTES) + added : free);
   }
 
   public void stop() {

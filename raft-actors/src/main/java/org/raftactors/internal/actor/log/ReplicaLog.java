@@ -82,12 +82,12 @@ public final class ReplicaLog implements FollowedLog {
 
   @Override
   public TermRanges terms() {
-    return core.terms();
+    return core.log().terms();
   }
 
   @Override
   public long generationAt(long index) {
-    return core.fenceAt(index).generation();
+    return core.log().fenceAt(index).generation();
   }
 
   @Override
@@ -103,8 +103,8 @@ public final class ReplicaLog implements FollowedLog {
   @Override
   public boolean isCurrent() {
     long now = blueprint.environment().clock().nanos();
-    return core.isStaleFromRest(now)
-        || core.stalenessNanos(now) / TIMEOUTS_UNTIL_STALE
+    return core.reads().isStaleFromRest(now)
+        || core.reads().stalenessNanos(now) / TIMEOUTS_UNTIL_STALE
             < blueprint.settings().core().electionTimeoutMin();
   }
 
@@ -176,7 +176,7 @@ public final class ReplicaLog implements FollowedLog {
   /** Returns the position of an index of the log, with the configuration in force there. */
   SnapshotBase baseAt(long index) {
     return new SnapshotBase(
-        new LogPosition(index, terms().termAt(index)), core.configurationAt(index));
+        new LogPosition(index, terms().termAt(index)), core.log().configurationAt(index));
   }
 
   private static int sizeOf(byte[] command, String type) {
@@ -186,7 +186,7 @@ public final class ReplicaLog implements FollowedLog {
 
   @Override
   public void confirm(Consumer<Boolean> done) {
-    core.read(new Confirmation(done), blueprint.environment().clock().nanos());
+    core.reads().read(new Confirmation(done), blueprint.environment().clock().nanos());
   }
 
   @Override
@@ -195,7 +195,7 @@ public final class ReplicaLog implements FollowedLog {
   }
 
   void read(long from, long to, int maxBytes, Consumer<List<LogEntry>> found) {
-    List<LogEntry> tail = core.entriesInMemory(from, to, maxBytes);
+    List<LogEntry> tail = core.log().entriesInMemory(from, to, maxBytes);
     if (tail.isEmpty()) {
       fetch(new Effect.Fetch(null, from, to, maxBytes), found);
     } else {
@@ -223,7 +223,9 @@ public final class ReplicaLog implements FollowedLog {
   void found(ShellMessage.LogRead read) {
     long from = read.fromIndex();
     List<LogEntry> entries =
-        read.entries().stream().takeWhile(entry -> core.isCommitted(entry.position())).toList();
+        read.entries().stream()
+            .takeWhile(entry -> core.log().isCommitted(entry.position()))
+            .toList();
     read.reader().accept(entries);
     if (!entries.isEmpty() || from <= terms().baseIndex()) {
       return;

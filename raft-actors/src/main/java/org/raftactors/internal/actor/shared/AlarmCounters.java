@@ -52,7 +52,7 @@ public final class AlarmCounters implements Extension {
 
   /** A replica has ticked; looks at the clocks if it leads. */
   public void ticked(ReplicaBlueprint<?, ?, ?> replica, RaftCore core, long now) {
-    ClockReport report = core.clocks();
+    ClockReport report = core.clock().report();
     if (report != null) {
       clocks.look(replica::label, report, now);
     }

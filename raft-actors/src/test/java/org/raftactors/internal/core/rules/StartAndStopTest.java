@@ -110,7 +110,7 @@ class StartAndStopTest {
   void start_isRefused_whenTheStateMachineIsAheadOfTheLog() {
     DurableState state = DurableState.initial(ALONE).after(event(ALONE), 1);
     RaftCore core = new RaftCore(SETTINGS, R1, state, log(ALONE), new SplittableRandom(1), 0);
-    assertThatThrownBy(() -> core.machineStarted(new LogPosition(4, 1), 0, 0))
+    assertThatThrownBy(() -> core.machine().started(new LogPosition(4, 1), 0, 0))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContainingAll("a state machine at 4/1", "a log that ends at 3/1");
     assertThatThrownBy(() -> core(ALONE, log(ALONE), -1))
@@ -124,7 +124,7 @@ class StartAndStopTest {
     RaftCore core = core(ALONE, log(ALONE), 2);
     assertThat(core.commitIndex()).isEqualTo(2);
     assertThat(core.appliedIndex()).isEqualTo(2);
-    assertThat(core.durableIndex()).isEqualTo(3);
+    assertThat(Cores.durableIndex(core)).isEqualTo(3);
     assertThat(core.hardState()).isEqualTo(new HardState(1, R1));
     assertThat(effects(core)).noneMatch(Effect.Apply.class::isInstance);
   }
@@ -147,7 +147,7 @@ class StartAndStopTest {
     long now = electAlone(core);
     assertThat(core.role()).isEqualTo(Role.LEADER);
     assertThat(core.leader()).isEqualTo(R1);
-    assertThat(core.matchIndex(R2)).isEqualTo(-1);
+    assertThat(Cores.matchIndex(core, R2)).isEqualTo(-1);
     assertThatThrownBy(() -> core.receive(R2, new Heartbeat(2, 0, 1), now))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("two leaders in term 2");
@@ -220,7 +220,7 @@ class StartAndStopTest {
     core.written(noOp.number(), now + STALL);
     core.receive(R2, new Heartbeat(9, 0, 1), now + STALL);
     core.propose(new Proposal(Payload.of(new byte[1]), "late"), now + STALL);
-    core.read("reader", now + STALL);
+    core.reads().read("reader", now + STALL);
     assertThat(effects(core))
         .containsExactly(
             new Effect.RejectProposal("late", Refusal.STOPPED, null),

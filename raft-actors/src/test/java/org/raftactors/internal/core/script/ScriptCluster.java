@@ -335,24 +335,24 @@ final class ScriptCluster {
     List<Consumer<RaftCore>> inputs = new ArrayList<>();
     for (String name : names) {
       Waiter reader = waiter(name, Waiter.Kind.READ, replica);
-      inputs.add(core -> core.read(reader, now));
+      inputs.add(core -> core.reads().read(reader, now));
     }
     replica.step(inputs);
   }
 
   @Nullable LogPosition lease(ScriptReplica replica) {
-    return replica.core().leasedCommit(now, wallClockMillis());
+    return replica.core().reads().leasedCommit(now, wallClockMillis());
   }
 
   void readLeased(ScriptReplica replica, String name) {
     Waiter reader = waiter(name, Waiter.Kind.READ, replica);
-    replica.step(core -> core.read(reader, lease(replica), now));
+    replica.step(core -> core.reads().read(reader, lease(replica), now));
   }
 
   void readAtLeast(ScriptReplica replica, String name, LogPosition token) {
     Waiter reader = new Waiter(name, Waiter.Kind.READ, replica.id(), token.index());
     checker.waits(reader);
-    replica.step(core -> core.read(reader, token, now));
+    replica.step(core -> core.reads().read(reader, token, now));
   }
 
   void transfer(ScriptReplica replica, @Nullable ReplicaId target, long patience, String name) {

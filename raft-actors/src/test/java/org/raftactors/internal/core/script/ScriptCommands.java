@@ -140,7 +140,7 @@ public final class ScriptCommands {
       case "given" -> given(one(arguments.get(0)), arguments.subList(1, arguments.size()));
       case "tick" -> some(arguments.get(0)).forEach(cluster()::tick);
       case "limit-backlog" ->
-          one(arguments.get(0)).core().limitBacklog(Long.parseLong(arguments.get(1)));
+          one(arguments.get(0)).core().memory().limitBacklog(Long.parseLong(arguments.get(1)));
       case "advance" -> cluster().advance(ScriptSettings.nanos(arguments.get(0)));
       case "run" -> cluster().run(ScriptSettings.nanos(arguments.get(0)));
       case "leap" -> cluster().leap(ScriptSettings.nanos(arguments.get(0)));

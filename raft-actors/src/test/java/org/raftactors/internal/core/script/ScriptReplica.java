@@ -136,11 +136,11 @@ final class ScriptReplica {
   }
 
   MachineCondition machineCondition() {
-    return core().machineCondition(cluster.now());
+    return core().machine().condition(cluster.now());
   }
 
   long staleness() {
-    return core().stalenessNanos(cluster.now());
+    return core().reads().stalenessNanos(cluster.now());
   }
 
   long termAt(long index) {
@@ -196,7 +196,7 @@ final class ScriptReplica {
             ? new RaftCore(settings, id, disk.state(), log, random, cluster.now())
             : Cores.started(settings, id, disk.state(), log, applied, random, cluster.now());
     if (!trustsDisk) {
-      core.distrustEnd();
+      core.doubts().distrustEnd();
     }
     if (watch.isAllowed()) {
       core.allowSleep(watch);
@@ -217,7 +217,7 @@ final class ScriptReplica {
   void machineBegins() {
     LogPosition position = Require.notNull(arriving, "state machine that is to come");
     arriving = null;
-    step(running -> running.machineStarted(position, 0, cluster.now()));
+    step(running -> running.machine().started(position, 0, cluster.now()));
   }
 
   /** Everything that is not durable is gone. */
@@ -353,7 +353,7 @@ final class ScriptReplica {
     if (machine.isInstallNext()) {
       long index = machine.install();
       cluster.transcript().outcome(() -> id + " installed " + index);
-      turn(running -> running.snapshotInstalled(index, cluster.now()));
+      turn(running -> running.snapshots().installed(index, cluster.now()));
       if (automaticDrain) {
         drain();
       }
@@ -361,7 +361,7 @@ final class ScriptReplica {
     }
     long index = machine.next(this, cluster.transcript());
     if (index >= 0) {
-      turn(running -> running.applied(index, cluster.now()));
+      turn(running -> running.machine().applied(index, cluster.now()));
       if (automaticDrain) {
         drain();
       }
@@ -371,18 +371,18 @@ final class ScriptReplica {
   /** The next entry is one that the state machine cannot apply. */
   void blockMachine() {
     machine.block(cluster.transcript());
-    step(running -> running.machineBlocked(cluster.now()));
+    step(running -> running.machine().blocked(cluster.now()));
   }
 
   /** The next entry absorbs a source whose state is not here. */
   void lackSource() {
     machine.block(cluster.transcript());
-    step(running -> running.machineLacks(machine.appliedIndex() + 1, cluster.now()));
+    step(running -> running.machine().lacks(machine.appliedIndex() + 1, cluster.now()));
   }
 
   void resumeMachine() {
     machine.unblock();
-    step(running -> running.machineResumes(cluster.now()));
+    step(running -> running.machine().resumes(cluster.now()));
   }
 
   void answerFetch(boolean found) {
@@ -403,7 +403,7 @@ final class ScriptReplica {
   }
 
   private void answer(Effect.Fetch fetch, List<LogEntry> entries) {
-    turn(running -> running.fetched(fetch, entries, cluster.now()));
+    turn(running -> running.log().fetched(fetch, entries, cluster.now()));
     if (automaticDrain) {
       drain();
     }

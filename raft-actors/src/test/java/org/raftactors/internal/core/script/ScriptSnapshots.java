@@ -25,7 +25,7 @@ final class ScriptSnapshots {
             number(arguments, "followers", 0),
             number(arguments, "cheaper", 0));
     cluster.transcript().outcome(() -> replica.id() + " saved " + position);
-    replica.step(core -> core.snapshotSaved(saved, cluster.now()));
+    replica.step(core -> core.snapshots().saved(saved, cluster.now()));
   }
 
   /** The newest snapshot file of one replica is copied to another one, which is told. */
@@ -33,7 +33,7 @@ final class ScriptSnapshots {
     ScriptDisk.Snapshot snapshot = Require.notNull(from.disk().newest(), "snapshot");
     to.disk().save(snapshot);
     long term = from.disk().hardState().term();
-    to.step(core -> core.snapshotReceived(term, snapshot.base(), 0, cluster.now()));
+    to.step(core -> core.snapshots().received(term, snapshot.base(), 0, cluster.now()));
   }
 
   /** The sender hears how it ended. */
@@ -41,7 +41,7 @@ final class ScriptSnapshots {
     ScriptDisk.Snapshot snapshot = Require.notNull(from.disk().newest(), "snapshot");
     long index = snapshot.base().position().index();
     long term = from.status().hardState().term();
-    from.step(core -> core.snapshotSent(to.id(), term, index, delivered, cluster.now()));
+    from.step(core -> core.snapshots().sent(to.id(), term, index, delivered, cluster.now()));
   }
 
   private static long number(List<String> arguments, String key, long otherwise) {

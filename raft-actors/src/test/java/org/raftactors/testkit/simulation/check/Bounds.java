@@ -3,6 +3,7 @@ package org.raftactors.testkit.simulation.check;
 import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.Cores;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.message.AppendRequest;
 
@@ -114,7 +115,7 @@ public final class Bounds {
     if (bytes > settings.maxAppendBytes() && append.entries().size() > 1) {
       throw exceeded(replica, bytes, "bytes in one append", settings.maxAppendBytes());
     }
-    long inflight = replica.core().inflightBytes(to);
+    long inflight = Cores.inflightBytes(replica.core(), to);
     if (inflight > inflightMost) {
       throw exceeded(
           replica, inflight, "bytes sent to " + to + " and not acknowledged", inflightMost);

@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.Cores;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
@@ -355,7 +356,7 @@ public final class Safety {
 
   /** Checks that the entries that the core takes for durable are on its disk. */
   private void checkDurable(ReplicaView replica, Seen before, long last) {
-    long durable = replica.core().durableIndex();
+    long durable = Cores.durableIndex(replica.core());
     if ((durable != before.durable || last != before.last)
         && !committed.isDurable(replica, durable, committed.termIn(replica, durable))) {
       throw new Violation(
@@ -424,7 +425,7 @@ public final class Safety {
    * @param follower of whom
    */
   public void matched(ReplicaView leader, ReplicaView follower) {
-    long match = leader.core().matchIndex(follower.id());
+    long match = Cores.matchIndex(leader.core(), follower.id());
     boolean follows = follower.durable().highestTerm() <= leader.core().hardState().term();
     if (match > 0
         && follows

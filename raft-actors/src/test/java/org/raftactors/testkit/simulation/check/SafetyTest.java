@@ -127,7 +127,7 @@ class SafetyTest {
 
   @Test
   void applyWithoutTheStateMachine_violatesStateOrder() {
-    one.core().applied(1, one.now());
+    one.core().machine().applied(1, one.now());
     assertThat(steps(one)).isEqualTo(Property.STATE_ORDER);
   }
 

@@ -116,7 +116,7 @@ final class DoubtedEnds {
           node,
           "distrusts the end of its journal"
               + (membersDifferFrom(node) ? " while the members change" : ""));
-      core.distrustEnd();
+      core.doubts().distrustEnd();
       world.safety().promises().distrustsEnd(node);
     }
   }

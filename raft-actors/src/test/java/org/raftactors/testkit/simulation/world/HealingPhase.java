@@ -305,7 +305,7 @@ final class HealingPhase {
   /** Returns whether the replica runs and its state machine has started. */
   private static boolean isComplete(Node node) {
     return node.isRunning()
-        && node.core().machineCondition(node.localNow()) != MachineCondition.STARTING;
+        && node.core().machine().condition(node.localNow()) != MachineCondition.STARTING;
   }
 
   /** Returns whether a member can serve clients once it has caught up from the others' logs. */
@@ -316,7 +316,8 @@ final class HealingPhase {
       base = other.index() > base.index() ? other : base;
     }
     for (Node node : members) {
-      boolean missing = node.core().machineCondition(node.localNow()) == MachineCondition.MISSING;
+      boolean missing =
+          node.core().machine().condition(node.localNow()) == MachineCondition.MISSING;
       if (!missing && node.log().contains(base)) {
         return true;
       }

@@ -93,7 +93,9 @@ final class LeaseChecks {
     }
     for (Node each : world.nodes()) {
       LogPosition leased =
-          each.isRunning() ? each.core().leasedCommit(each.localNow(), each.wallMillis()) : null;
+          each.isRunning()
+              ? each.core().reads().leasedCommit(each.localNow(), each.wallMillis())
+              : null;
       if (leased != null) {
         checkLease(each, leased);
       }

@@ -54,7 +54,7 @@ final class LostDisks {
   void starts(Node node, RaftCore core) {
     if (world.plan().losesDisks() && node.disk().isEmpty()) {
       world.safety().promises().startsEmpty(node);
-      core.distrustEmptyJournal(node.coreRandom());
+      core.doubts().distrustEmptyJournal(node.coreRandom());
     }
   }
 
@@ -67,7 +67,7 @@ final class LostDisks {
 
   /** Tells whether a replica waits for answers, and so takes part in nothing else. */
   static boolean asks(RaftCore core) {
-    return core.mayHaveForgotten() && core.hardState().term() == 0;
+    return core.doubts().mayHaveForgotten() && core.hardState().term() == 0;
   }
 
   /** Tells whether a replica would vote at once after a start. */

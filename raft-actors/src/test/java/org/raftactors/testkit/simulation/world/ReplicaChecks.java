@@ -5,6 +5,7 @@ import org.raftactors.Role;
 import org.raftactors.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.CoreSettings;
+import org.raftactors.internal.core.Cores;
 import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.Refusal;
@@ -170,7 +171,7 @@ final class ReplicaChecks {
     RaftCore core = shell.core();
     termBefore = core.hardState().term();
     lastTo = null;
-    matchBefore = message instanceof AppendAccepted ? core.matchIndex(from) : -1;
+    matchBefore = message instanceof AppendAccepted ? Cores.matchIndex(core, from) : -1;
     stuckBefore =
         message instanceof VoteRequest request
             && message.term() > termBefore
@@ -229,7 +230,7 @@ final class ReplicaChecks {
     if (wantsAnswer && mayAnswer && !from.equals(lastTo)) {
       throw violation(Property.TERMS_RESPECTED, "does not tell " + from + " of its newer term");
     }
-    if (message instanceof AppendAccepted && core.matchIndex(from) != matchBefore) {
+    if (message instanceof AppendAccepted && Cores.matchIndex(core, from) != matchBefore) {
       throw violation(
           Property.TERMS_RESPECTED,
           "leads term " + core.hardState().term() + " and counts " + message + " of " + from);
@@ -252,7 +253,7 @@ final class ReplicaChecks {
   }
 
   private void answered(ReplicaId follower, RaftMessage message, RaftCore core) {
-    long match = core.matchIndex(follower);
+    long match = Cores.matchIndex(core, follower);
     if (message instanceof AppendAccepted && match >= 0 && match < matchBefore) {
       throw violation(
           Property.MATCH_INDEX_TRUTH,
@@ -317,7 +318,7 @@ final class ReplicaChecks {
 
   /** Whoever serves clients leaves them no entry of which nobody knows what becomes. */
   private boolean serves(RaftCore core) {
-    return core.machineCondition(node.localNow()) == MachineCondition.SERVING;
+    return core.machine().condition(node.localNow()) == MachineCondition.SERVING;
   }
 
   /** A core is about to be asked; returns whether it must refuse. */

@@ -122,7 +122,7 @@ final class Shell {
   /** Starts the state machine, and reports its snapshot in case a crash prevented that. */
   private void machineStarts() {
     machine.start(start);
-    core.machineStarted(start.position(), start.timestampMillis(), node.localNow());
+    core.machine().started(start.position(), start.timestampMillis(), node.localNow());
     SnapshotFile file = start.file();
     if (file != null) {
       int kept = world.plan().parameters().snapshots().kept();
@@ -177,15 +177,15 @@ final class Shell {
       case WRITE_DONE -> written(event);
       case MACHINE -> machineTurn();
       case APPLIED -> {
-        core.applied(event.number, node.localNow());
+        core.machine().applied(event.number, node.localNow());
         settle();
       }
       case FETCHED -> fetched(event);
       case MEMBERS -> {
         if (event.payload instanceof Controllers.Ask ask && world.controllers().counts(ask)) {
-          long lastIndex = core.lastProposedIndex();
+          long lastIndex = core.proposals().lastProposedIndex();
           MembersAnswer answer = core.changeMembers(ask.expected(), ask.wanted(), node.localNow());
-          if (core.lastProposedIndex() > lastIndex) {
+          if (core.proposals().lastProposedIndex() > lastIndex) {
             world.controllers().unreported().chosen(node.id(), ask.wanted().voters());
           }
           settle();
@@ -264,13 +264,13 @@ final class Shell {
         if (machine.queuedReads() >= settings.maxPendingReads()) {
           reject(request, core.leader());
         } else {
-          core.read(request, atLeast(request, now), now);
+          core.reads().read(request, atLeast(request, now), now);
         }
       }
       case STALE_GET -> {
         core.wake(WakeCause.REQUEST, now);
         if (machine.queuedReads() < settings.maxPendingReads()
-            && core.stalenessNanos(now) <= request.expected()) {
+            && core.reads().stalenessNanos(now) <= request.expected()) {
           checks.stale(request, now);
           request.arrived(0); // it need not see anything
           machine.add(request, 0);
@@ -288,7 +288,7 @@ final class Shell {
 
   private @Nullable LogPosition atLeast(Request read, long now) {
     return switch (read.kind()) {
-      case LEASE_GET -> core.leasedCommit(now, node.wallMillis());
+      case LEASE_GET -> core.reads().leasedCommit(now, node.wallMillis());
       case TOKEN_GET -> new LogPosition(read.expected(), read.value());
       default -> null;
     };
@@ -336,10 +336,11 @@ final class Shell {
   private void fetched(Event event) {
     if (event.payload instanceof Fetched fetched) {
       List<LogEntry> found = fetched.found();
-      core.fetched(
-          fetched.fetch(),
-          found == null ? node.disk().read(fetched.fetch()) : found,
-          node.localNow());
+      core.log()
+          .fetched(
+              fetched.fetch(),
+              found == null ? node.disk().read(fetched.fetch()) : found,
+              node.localNow());
       settle();
     }
   }

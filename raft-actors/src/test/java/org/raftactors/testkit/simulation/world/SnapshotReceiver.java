@@ -38,7 +38,7 @@ final class SnapshotReceiver {
   /** An offer goes on, unless this replica has all that the snapshot holds. */
   void offered(SnapshotPost.Offer offer) {
     RaftCore core = shell.core();
-    boolean stateIsHere = core.appliedIndex() >= core.base().position().index();
+    boolean stateIsHere = core.appliedIndex() >= core.log().base().position().index();
     if (stateIsHere && core.commitIndex() >= offer.file().index()) {
       answer(offer, true);
       return;
@@ -117,7 +117,8 @@ final class SnapshotReceiver {
     node.perhapsCrash();
     shell
         .core()
-        .snapshotReceived(offer.term(), file.base(), file.timestampMillis(), node.localNow());
+        .snapshots()
+        .received(offer.term(), file.base(), file.timestampMillis(), node.localNow());
     shell.settle();
   }
 

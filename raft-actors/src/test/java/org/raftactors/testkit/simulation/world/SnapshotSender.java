@@ -112,7 +112,10 @@ final class SnapshotSender {
       shell.snapshots().takeAnyway(); // there was none to send; the core will want it again
     }
     shell.checks().settles(world.node(one.to).id());
-    shell.core().snapshotSent(world.node(one.to).id(), one.term, index, delivered, node.localNow());
+    shell
+        .core()
+        .snapshots()
+        .sent(world.node(one.to).id(), one.term, index, delivered, node.localNow());
     shell.settle();
   }
 }

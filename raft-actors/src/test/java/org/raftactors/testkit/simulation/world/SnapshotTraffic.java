@@ -116,7 +116,7 @@ final class SnapshotTraffic {
     RaftCore core = shell.core();
     long appliedBefore = core.appliedIndex();
     boolean installing = core.status().installing();
-    core.snapshotSaved(snapshot, node.localNow());
+    core.snapshots().saved(snapshot, node.localNow());
     checkBound(snapshot, installing, appliedBefore);
   }
 
@@ -124,7 +124,7 @@ final class SnapshotTraffic {
   private void checkBound(SavedSnapshot snapshot, boolean installing, long applied) {
     long may = Math.min(snapshot.tailFrom(), snapshot.followersFrom()) - 1;
     long bound = Math.min(Math.min(snapshot.oldestRetainedIndex(), may), applied);
-    long now = shell.core().base().position().index();
+    long now = shell.core().log().base().position().index();
     if (!installing && now < bound) {
       throw new Violation(
           Property.LOG_BASE,
@@ -136,7 +136,7 @@ final class SnapshotTraffic {
   void installed(SnapshotFile file) {
     world.trace(node, "has installed");
     node.perhapsCrash();
-    shell.core().snapshotInstalled(file.index(), node.localNow());
+    shell.core().snapshots().installed(file.index(), node.localNow());
     saved(file, file.index());
     shell.settle();
   }
@@ -149,7 +149,7 @@ final class SnapshotTraffic {
   /** After each input: the log never passes what is kept to replace it. */
   @SuppressWarnings("ReferenceEquality") // nearly always the very same one
   void stepped() {
-    SnapshotBase now = shell.core().base();
+    SnapshotBase now = shell.core().log().base();
     if (now == base) {
       return;
     }

@@ -29,7 +29,7 @@ public final class Fencing {
       return null;
     }
     Fence committed = core.members().fence();
-    boolean isFinal = core.role() == Role.LEADER && committed.equals(core.latestFence());
+    boolean isFinal = core.role() == Role.LEADER && committed.equals(core.log().latestFence());
     return committed.generation() > requested || (isFinal && !committed.admits(requested))
         ? wrong(partition, batch, requested, committed)
         : null;

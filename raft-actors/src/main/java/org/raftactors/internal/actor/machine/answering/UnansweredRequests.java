@@ -137,7 +137,7 @@ public final class UnansweredRequests {
     long moves = progress.moves();
     if (moves != seenMoves) {
       seenMoves = moves;
-      core.machineMoved(progress.inOtherCall.getAcquire(), now);
+      core.machine().moved(progress.inOtherCall.getAcquire(), now);
     }
   }
 
