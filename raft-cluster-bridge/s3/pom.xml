@@ -94,6 +94,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId><optional>true</optional></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>identity-spi</artifactId><optional>true</optional></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId><optional>true</optional></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>retries</artifactId><optional>true</optional></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>retries-spi</artifactId><optional>true</optional></dependency>

@@ -3,16 +3,19 @@ package org.raftactors.s3.internal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.support.process.Threads;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.retries.api.RetryStrategy;
@@ -90,6 +93,20 @@ final class Bucket {
     credentials = null;
   }
 
+  /** The SDK itself repeats a request whose credentials have expired, and asks for them again. */
+  private final class Provider implements AwsCredentialsProvider {
+    @Override
+    public AwsCredentials resolveCredentials() {
+      return credentials();
+    }
+
+    @Override
+    public CompletableFuture<Void> invalidate(AwsCredentialsIdentity refused) {
+      forgetCredentials();
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
   /** Makes the client at the first request, because looking for the region can use the network. */
   private synchronized S3Client client() {
     if (client == null) {
@@ -107,7 +124,7 @@ final class Bucket {
     location.endpoint().ifPresent(builder::endpointOverride);
     location.option("region").map(Region::of).ifPresent(builder::region);
     return builder
-        .credentialsProvider(this::credentials)
+        .credentialsProvider(new Provider())
         .endpointProvider(endpoints())
         // Unlike the JDK's URL connection, this client can abort a write that is stuck in TLS.
         .httpClientBuilder(
