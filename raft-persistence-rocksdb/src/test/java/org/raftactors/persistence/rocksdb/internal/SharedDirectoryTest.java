@@ -32,9 +32,6 @@ class SharedDirectoryTest {
           "000008.log.1",
           "export.sst",
           "market.segment",
-          "LOG.old.txt",
-          "LOG.1",
-          "LOGBOOK",
           "OPTIONS-copy-1",
           "MANIFEST-000005.bak");
 
@@ -60,7 +57,16 @@ class SharedDirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"20270105.log", "1.log", "notes.trash", "7.sst", "LOG.old.17.gz"})
+  @ValueSource(
+      strings = {
+        "20270105.log",
+        "1.log",
+        "notes.trash",
+        "7.sst",
+        "LOG.old.17.gz",
+        "LOG.1",
+        "LOGBOOK"
+      })
   void fileThatRocksDbWouldDelete_isNamedAndKept(String name) throws IOException {
     new TestStore(directory).closeAfter(store -> store.written("a", "writer", 1, "event"));
     Path file = Files.writeString(directory.resolve(name), TEXT);

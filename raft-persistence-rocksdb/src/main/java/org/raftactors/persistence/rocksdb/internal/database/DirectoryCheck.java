@@ -27,9 +27,12 @@ import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 /** Looks at the data directory before RocksDB does, for clearer errors and one safer refusal. */
 public final class DirectoryCheck {
 
-  /** The names that RocksDB deletes if the database does not need the file. */
+  /**
+   * The names that RocksDB deletes if the database does not need the file. It gives any other name
+   * that begins with LOG the type of an unrelated file, so it deletes these only sometimes.
+   */
   private static final String OF_ROCKSDB =
-      "[0-9]+\\.(log|sst|ldb|blob|dbtmp)|(MANIFEST|OPTIONS)-[0-9]+|LOG\\.old(\\.[0-9].*)?|.*\\.trash";
+      "[0-9]+\\.(log|sst|ldb|blob|dbtmp)|(MANIFEST|OPTIONS)-[0-9]+|LOG.+|.*\\.trash";
 
   private static final long MOST_UNUSED_NUMBERS = 10_000;
 
