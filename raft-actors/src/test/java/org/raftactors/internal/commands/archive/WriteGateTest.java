@@ -105,7 +105,6 @@ class WriteGateTest {
   }
 
   @Test
-  @SuppressWarnings("UndefinedEquals") // The identity is meant.
   void replicaOfAnotherCluster_isNeitherPausedNorShown() {
     WriteGate.Seat guest = join("other", false);
     long number = gate.close("c", LONGEST);
@@ -115,6 +114,7 @@ class WriteGateTest {
   }
 
   /** Has only a clock, timers and randomness. */
+  @SuppressWarnings("UndefinedEquals") // Each timer is a key by its identity.
   private static final class ManualProcess extends ProcessEnvironment {
     private final Map<CompletableFuture<Void>, Long> timers = new LinkedHashMap<>();
     private final RandomGenerator random = new SplittableRandom(1);

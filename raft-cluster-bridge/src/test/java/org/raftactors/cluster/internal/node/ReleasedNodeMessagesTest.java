@@ -124,7 +124,7 @@ class ReleasedNodeMessagesTest {
   /** Release 0.2.0 has written these bytes. It ignores the fields that were added since. */
   @Test
   void joinRequestWithoutExpectations_hasTheReleasedBytes() {
-    String name = "org.raftactors.cluster.internal.node.NodeCommand$JoinRequest";
+    String name = "org.raftactors.cluster.node.NodeCommand$JoinRequest";
     String released =
         "bf6776657273696f6e01646e6f6465626e346573746f726562733464686f737462683464706f727404"
             + "656c6576656c03687265706c61636573626e3267636c7573746572f6647a6f6e65617aff";

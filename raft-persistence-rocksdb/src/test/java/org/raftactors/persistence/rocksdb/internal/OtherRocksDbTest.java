@@ -48,12 +48,12 @@ class OtherRocksDbTest {
   @Test
   void laterFormat_isRefusedWithoutAChange_untilItCanBeRead() throws IOException {
     Path file = fill();
-    assertThat(setFormat(file, 8)).as("the format of new files").isEqualTo(6);
-    assertRefused("format_version 8", "that has written the store");
+    assertThat(setFormat(file, 24)).as("the format of new files").isEqualTo(6);
+    assertRefused("format_version 24", "that has written the store");
 
     pretendWriter("12.3.4");
     Map<Path, ByteBuffer> before = content();
-    assertRefused("format_version 8", "org.rocksdb:rocksdbjni:12.3.4");
+    assertRefused("format_version 24", "org.rocksdb:rocksdbjni:12.3.4");
     assertThat(content()).isEqualTo(before);
 
     setFormat(file, 6);

@@ -370,6 +370,6 @@ class ScheduledRowsTest {
     var cancel = TestReplica.step(state -> state.of("k").cancel("n"));
     assertThatThrownBy(() -> leader.replica.machine.query(cancel)).hasMessageContaining("query");
     assertThatThrownBy(() -> node.startSender(2).call(cancel))
-        .hasMessageContaining("StateStore.recording");
+        .hasMessageContaining("need a recording leader");
   }
 }

@@ -79,11 +79,11 @@ class RocksStorageTest {
       byte[] bytes = Files.readAllBytes(file);
       int format = bytes.length - 12;
       assertThat(bytes[format]).isEqualTo((byte) 6);
-      bytes[format] = 8;
+      bytes[format] = 24;
       Files.write(file, bytes);
 
       assertThatThrownBy(storage::open)
-          .hasMessageContainingAll("This application has RocksDB", "format_version 8")
+          .hasMessageContainingAll("This application has RocksDB", "format_version 24")
           .matches(failure -> Fault.of(failure) == Fault.OTHER);
 
       bytes[format] = 6;

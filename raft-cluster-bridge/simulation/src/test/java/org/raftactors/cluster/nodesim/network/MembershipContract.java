@@ -50,6 +50,7 @@ abstract class MembershipContract {
       return membership.unreachable().stream().map(Member::uniqueAddress).toList();
     }
 
+    @SuppressWarnings("ReferenceEquality") // The identity is meant.
     boolean sees(Peer other, MemberStatus status) {
       return known().anyMatch(it -> it.uniqueAddress().equals(other.id) && it.status() == status);
     }
@@ -305,6 +306,7 @@ abstract class MembershipContract {
   }
 
   /** Waits until the peers see exactly each other, as reachable members that are up. */
+  @SuppressWarnings("ReferenceEquality") // The identity is meant.
   private void awaitCluster(Peer... peers) {
     List<UniqueAddress> ids = Stream.of(peers).map(Peer::id).toList();
     for (Peer peer : peers) {

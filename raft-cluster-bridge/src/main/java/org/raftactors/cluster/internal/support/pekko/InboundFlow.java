@@ -62,7 +62,7 @@ public final class InboundFlow {
     }
   }
 
-  @SuppressWarnings("unchecked") // the type of the field
+  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the type of the field
   private void guard(ArteryTcpTransport transport, VarHandle field) {
     var current = (Future<Flow<ByteString, ByteString, NotUsed>>) field.getVolatile(transport);
     if (current != installed) {

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDB;
 public record RocksDbVersion(int major, int minor, int patch) {
 
   /** The version in the poms and in the BOM. */
-  public static final RocksDbVersion BUILT_WITH = new RocksDbVersion(11, 8, 1);
+  public static final RocksDbVersion BUILT_WITH = new RocksDbVersion(11, 14, 0);
 
   /** The first version that notices a vanished log file ({@code track_and_verify_wals}). */
   public static final RocksDbVersion LOWEST_FOR_LOGS = new RocksDbVersion(9, 11, 0);
