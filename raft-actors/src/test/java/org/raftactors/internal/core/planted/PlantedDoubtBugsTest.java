@@ -29,7 +29,7 @@ class PlantedDoubtBugsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "log-shown-only-by-candidates, 2403, LIVENESS",
+    "log-shown-only-by-candidates, 9814, LIVENESS",
     "restarted-leader-trusted, 636, LEADER_COMPLETENESS"
   })
   void plantedBug_isFoundBySchedulesAlone(String name, long knownSeed, String property)
