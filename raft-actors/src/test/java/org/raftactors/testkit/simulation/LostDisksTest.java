@@ -16,6 +16,8 @@ class LostDisksTest {
 
   private static final int SEEDS = Integer.getInteger("lost.seeds", 200);
   private static final int TRACED = 20;
+  private static final int SEARCHED = 200;
+  private static final int ENOUGH = 3;
 
   @Test
   void schedules_areSafeAndComeToRest_whenDisksAreLost() {
@@ -27,6 +29,19 @@ class LostDisksTest {
       }
     }
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void schedules_loseDisksWhileAJournalIsDistrusted() {
+    int both = 0;
+    for (long seed = 1; seed <= SEARCHED && both < ENOUGH; seed++) {
+      Trace trace = new Trace();
+      Simulation.play(Plan.draw(seed).withLostDisks(), Misbehaviour.NONE, trace);
+      boolean coincide =
+          trace.lines().stream().anyMatch(line -> line.endsWith("while a journal is distrusted"));
+      both += coincide ? 1 : 0;
+    }
+    assertThat(both).isEqualTo(ENOUGH);
   }
 
   @Test

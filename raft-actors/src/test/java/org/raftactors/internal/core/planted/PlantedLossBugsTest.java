@@ -33,7 +33,10 @@ class PlantedLossBugsTest {
     "empty-journal-trusted, 5, LEADER_COMPLETENESS",
     "abstention-ends-with-its-term, 165, LEADER_COMPLETENESS",
     "known-term-continued, 1, ONE_VOTE_PER_TERM",
-    "majority-founds, 5, LEADER_COMPLETENESS"
+    "majority-founds, 5, LEADER_COMPLETENESS",
+    "too-few-terms-skipped, 1, MANDATE_TO_CAMPAIGN",
+    "question-after-the-answers, 1, TERMS_RESPECTED",
+    "question-ends-the-following, 1, TERMS_RESPECTED"
   })
   void plantedBug_isFoundBySchedulesAlone(String name, long knownSeed, String property)
       throws ReflectiveOperationException {

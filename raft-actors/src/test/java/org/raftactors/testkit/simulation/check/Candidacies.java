@@ -1,6 +1,8 @@
 package org.raftactors.testkit.simulation.check;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.message.PreVoteRequest;
@@ -13,6 +15,9 @@ import org.raftactors.internal.core.message.VoteRequest;
  * replicas whose log is not ahead of the candidate's.
  */
 final class Candidacies {
+
+  /** So far beyond the term of another replica goes one that has started empty. */
+  private static final long SKIPPED_TERMS = 1_000;
 
   /** Campaigns of one replica, by the term that it wants to lead. */
   private static final class Candidacy {
@@ -36,7 +41,7 @@ final class Candidacies {
     /** The term that it may enter without a campaign, to leave the term of its doubt; else 0. */
     long afterDoubt;
 
-    /** True from an empty start until its first term, which it may enter without a campaign. */
+    /** True from an empty start until its first term, for which it may skip terms. */
     boolean skipsTerms;
 
     void shows(long term, LogPosition last) {
@@ -53,6 +58,8 @@ final class Candidacies {
 
   private final Memberships memberships;
   private final Candidacy[] candidacies;
+
+  private final Set<Long> enteredTerms = new HashSet<>();
 
   /** The highest term for which anybody has campaigned. */
   private long highest;
@@ -75,6 +82,7 @@ final class Candidacies {
 
   void startsEmpty(ReplicaView replica) {
     of(replica.id()).skipsTerms = true;
+    of(replica.id()).afterDoubt = 0;
   }
 
   /** A replica without the right to campaign may only show its log, if one of both is cautious. */
@@ -147,7 +155,8 @@ final class Candidacies {
     if (votesForItself) {
       requireRight(replica, term);
       highest = Math.max(highest, term);
-    } else if (term == of(replica.id()).afterDoubt || of(replica.id()).skipsTerms) {
+    } else if (term == of(replica.id()).afterDoubt
+        || (of(replica.id()).skipsTerms && enteredTerms.contains(term - SKIPPED_TERMS))) {
       highest = Math.max(highest, term);
     } else if (term > highest) {
       throw new Violation(
@@ -155,6 +164,7 @@ final class Candidacies {
           replica.id() + " enters term " + term + ", for which nobody has campaigned");
     }
     of(replica.id()).skipsTerms = false;
+    enteredTerms.add(term);
   }
 
   /** A replica has decided to vote for another one. */

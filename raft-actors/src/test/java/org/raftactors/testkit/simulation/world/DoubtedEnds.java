@@ -15,7 +15,8 @@ import org.raftactors.testkit.simulation.plan.Seeds;
  * cautious over restarts until it has caught up, and the cluster must still come to rest.
  *
  * <p>One replica at a time also loses a write that it may have acknowledged. Two such losses could
- * destroy all copies of a committed entry, which no protocol survives.
+ * destroy all copies of a committed entry, which no protocol survives. So could the loss of another
+ * disk meanwhile.
  */
 final class DoubtedEnds {
 
@@ -37,7 +38,7 @@ final class DoubtedEnds {
     this.world = world;
     this.random = seeds.generator(Seeds.DOUBTED_ENDS);
     this.losses = seeds.generator(Seeds.LOST_ENDS);
-    this.occur = random.nextInt(SCHEDULES) == 0 && !world.plan().losesDisks();
+    this.occur = random.nextInt(SCHEDULES) == 0;
   }
 
   /** Aims a crash at a follower when its leader has committed what the leader's disk lacks. */
@@ -71,6 +72,7 @@ final class DoubtedEnds {
     Disk disk = node.disk();
     if (!occur
         || loser != NOBODY
+        || !world.nodes().stream().allMatch(world.lostDisks()::remembers)
         || !disk.canLoseLast(node.keptIndex())
         || disk.state().configurations().latest().allVoters().size() < 2) {
       return;
@@ -126,12 +128,21 @@ final class DoubtedEnds {
     occur = false;
   }
 
+  boolean hasAnotherLostAWrite(Node node) {
+    return loser != NOBODY && loser != node.index();
+  }
+
   boolean isDoubted(Node node) {
     return doubted.get(node.index());
   }
 
   void caughtUp(Node node) {
     world.trace(node, "trusts its journal again");
+    endDoubt(node);
+  }
+
+  /** The replica has caught up, or its distrusted journal is gone. */
+  void endDoubt(Node node) {
     doubted.clear(node.index());
     loser = loser == node.index() ? NOBODY : loser;
   }

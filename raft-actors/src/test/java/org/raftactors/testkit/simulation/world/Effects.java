@@ -81,7 +81,7 @@ final class Effects implements Consumer<Effect> {
 
   private void send(Effect.Send send) {
     int to = (int) send.to().value() - 1;
-    if (!world.lostDisks().isQuestion(send.message())) {
+    if (!Questions.isQuestion(world, send.message()) || !Questions.leaves(node, send.message())) {
       judge(send, world.node(to));
     }
     boolean arrives = world.network().send(node.index(), to, send.message(), world.now());

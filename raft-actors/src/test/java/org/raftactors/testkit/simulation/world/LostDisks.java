@@ -2,9 +2,6 @@ package org.raftactors.testkit.simulation.world;
 
 import java.util.SplittableRandom;
 import org.raftactors.internal.core.RaftCore;
-import org.raftactors.internal.core.message.AppendRequest;
-import org.raftactors.internal.core.message.RaftMessage;
-import org.raftactors.internal.core.message.Wake;
 import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.testkit.simulation.check.DurableImage;
 import org.raftactors.testkit.simulation.check.Majority;
@@ -24,6 +21,7 @@ final class LostDisks {
   private final boolean sparesMajority;
   private boolean isOver;
   private boolean hasLost;
+  private boolean endedWithoutMajority;
 
   LostDisks(World world, Seeds seeds) {
     this.world = world;
@@ -34,15 +32,21 @@ final class LostDisks {
   void crashed(Node node) {
     if (world.plan().losesDisks() && !isOver && mayLose(node) && random.nextBoolean()) {
       world.trace(node, remembers(node) ? "loses its disk" : "loses its disk before it counts");
+      if (world.nodes().stream().anyMatch(world.doubtedEnds()::isDoubted)) {
+        world.trace(node, "becomes empty while a journal is distrusted");
+      }
       hasLost = true;
       node.loseDisk();
+      world.doubtedEnds().endDoubt(node);
       world.safety().promises().lostLastWrite(node);
     }
   }
 
   private boolean mayLose(Node node) {
     var members = world.plan().parameters().configuration();
-    if (sparesMajority) {
+    if (world.doubtedEnds().hasAnotherLostAWrite(node)) {
+      return false;
+    } else if (sparesMajority) {
       return Majority.passes(members, id -> !id.equals(node.id()) && LostFiles.has(id, world));
     }
     return world.nodes().stream()
@@ -58,18 +62,6 @@ final class LostDisks {
     }
   }
 
-  /** Tells whether a message belongs to the question of an empty replica, which does not lead. */
-  boolean isQuestion(RaftMessage message) {
-    return world.plan().losesDisks()
-        && message.term() == 0
-        && (message instanceof AppendRequest || message instanceof Wake);
-  }
-
-  /** Tells whether a replica waits for answers, and so takes part in nothing else. */
-  static boolean asks(RaftCore core) {
-    return core.doubts().mayHaveForgotten() && core.hardState().term() == 0;
-  }
-
   /** Tells whether a replica would vote at once after a start. */
   boolean remembers(Node node) {
     DurableState log = node.disk().state();
@@ -80,14 +72,17 @@ final class LostDisks {
 
   /** Tells whether so many disks were lost that the cluster need not serve again. */
   boolean haveStopped() {
-    return hasLost
-        && !sparesMajority
-        && !Majority.passes(
-            world.plan().parameters().configuration(), id -> LostFiles.has(id, world));
+    return endedWithoutMajority && lacksMajority();
+  }
+
+  private boolean lacksMajority() {
+    return !Majority.passes(
+        world.plan().parameters().configuration(), id -> LostFiles.has(id, world));
   }
 
   /** No further disk is lost. */
   void over() {
     isOver = true;
+    endedWithoutMajority = hasLost && !sparesMajority && lacksMajority();
   }
 }

@@ -218,8 +218,13 @@ final class Shell {
     if (event.payload instanceof RaftMessage sent) {
       RaftMessage message = SleepChecks.plain(sent);
       Node from = world.node(event.from);
-      if (LostDisks.asks(core) || world.lostDisks().isQuestion(sent)) {
-        core.receive(from.id(), sent, node.localNow()); // It follows nobody, and no leader speaks.
+      if (Questions.isQuestion(world, sent)) {
+        Questions.deliver(from, node, sent);
+        settle();
+        return;
+      }
+      if (Questions.asks(core)) {
+        core.receive(from.id(), sent, node.localNow()); // It follows nobody.
         settle();
         return;
       }

@@ -14,6 +14,9 @@
  *   <li>The lost write contains only appended entries, and no change of the term, the vote, the
  *       members or the log's base.
  *   <li>The lost entries are never in a state machine's own storage.
+ *   <li>No other replica loses its whole disk meanwhile, and no write is lost while a replica has
+ *       not yet rejoined after such a loss. Journals that have lost nothing are distrusted at any
+ *       time.
  * </ul>
  */
 @NullMarked
