@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
@@ -25,14 +27,15 @@ public final class GroupTestKit {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  private final Waiting waiting = new Waiting(PATIENCE, List.of());
+  private final Waiting waiting;
   private final ActorSystem<?> system;
   private final String name;
 
   /** All of it, because the actor system would otherwise forget a group that has no replica. */
   private final Groups.Shared group;
 
-  private GroupTestKit(ActorSystem<?> system, String name, int replicas) {
+  GroupTestKit(ActorSystem<?> system, String name, int replicas, Duration patience) {
+    this.waiting = new Waiting(patience, List.of());
     this.system = system;
     this.name = name;
     this.group = Groups.get(system).named(name, replicas);
@@ -47,13 +50,13 @@ public final class GroupTestKit {
    * @return the kit
    */
   public static GroupTestKit of(ActorSystem<?> system, String name, int replicas) {
-    return new GroupTestKit(system, name, replicas);
+    return new GroupTestKit(system, name, replicas, PATIENCE);
   }
 
   /** {@return the number of the leader, once a majority runs and is connected, and has one} */
   public int leader() {
     ReplicaId leader =
-        waiting.until(
+        await(
             "a leader of group '" + name + "'", () -> GroupLeader.find(system, group.directory()));
     return (int) leader.value();
   }
@@ -66,7 +69,7 @@ public final class GroupTestKit {
   public void stop(int number) {
     ReplicaId id = idOf(number);
     String replica = "replica " + number + " of group '" + name + "'";
-    var actor = waiting.until(replica, () -> group.directory().find(id));
+    var actor = await(replica, () -> group.directory().find(id));
     waiting.result(
         "the end of " + replica, Patterns.gracefulStop(Adapter.toClassic(actor), PATIENCE));
     waiting.until(
@@ -99,6 +102,25 @@ public final class GroupTestKit {
   public Instant now() {
     TestClock clock = TestClock.of(system);
     return clock == null ? Instant.now() : Instant.ofEpochMilli(clock.wallClockMillis());
+  }
+
+  private <T> T await(String goal, Supplier<Optional<T>> attempt) {
+    try {
+      return waiting.until(goal, attempt);
+    } catch (AssertionError e) {
+      String replicas =
+          group.directory().voters().stream().map(this::describe).collect(Collectors.joining());
+      throw new AssertionError(e.getMessage() + replicas, e);
+    }
+  }
+
+  private String describe(ReplicaId replica) {
+    String state =
+        group.directory().find(replica).isPresent()
+            ? "running"
+            : "stopped, or never spawned in a group of this name";
+    String cut = group.directory().cut().contains(replica) ? "; cut off until heal()" : "";
+    return "\nReplica " + replica.value() + ": " + state + cut;
   }
 
   private ReplicaId idOf(int number) {

@@ -259,6 +259,27 @@ class RaftGroupTest {
   }
 
   @Test
+  void failedWait_tellsWhichReplicasAreStoppedOrCutOff(@TempDir Path data) {
+    ActorTestKit kit = kit(directory(data));
+    var group = RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
+    kit.spawn(group.replica(1));
+    kit.spawn(group.replica(2));
+    var faults = GroupTestKit.of(kit.system(), "notes", 3);
+    assertThat(faults.leader()).isIn(1, 2);
+    faults.cut(2);
+    var impatient = new GroupTestKit(kit.system(), "notes", 3, Duration.ZERO);
+
+    String replicas =
+        """
+        Replica 1: running
+        Replica 2: running; cut off until heal()
+        Replica 3: stopped, or never spawned in a group of this name\
+        """;
+    assertThatThrownBy(impatient::leader).hasMessageEndingWith(replicas);
+    assertThatThrownBy(() -> impatient.stop(3)).hasMessageEndingWith(replicas);
+  }
+
+  @Test
   void wrongArguments_areRefusedWithTheirRules(@TempDir Path data) {
     ActorTestKit kit = kit(directory(data));
     ActorTestKit node = kit(ConfigFactory.parseString("raft-actors.node.node-id = n1"));
