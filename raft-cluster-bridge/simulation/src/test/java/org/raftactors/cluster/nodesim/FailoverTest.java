@@ -128,9 +128,15 @@ class FailoverTest {
   void stopOfOnlyTheNode_endsAfterItsHandOver() {
     start(Map.of());
     NodeProcess at = victim.process();
+    List<Long> before = terms();
 
     cluster.await(CountingCluster.in(at, () -> at.node().stop()), 10);
 
+    // A hand-over ends with the successor's new term, which may precede its victory by one write.
+    List<Long> after = terms();
+    assertThat(IntStream.range(0, after.size()).filter(each -> after.get(each) > before.get(each)))
+        .hasSize(survivors.size() * led.size());
+    cluster.world.runFor(Duration.ofMillis(10));
     assertThat(replaced()).isEqualTo(led.size());
   }
 

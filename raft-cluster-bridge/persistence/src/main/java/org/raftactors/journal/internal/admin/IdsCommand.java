@@ -49,6 +49,8 @@ final class IdsCommand extends ClientCommand {
     return quotes || !isPlain ? ShellWord.of(id) : id;
   }
 
+  /** Since JDK 25, a process without a terminal has no console again. */
+  @SuppressWarnings({"ReferenceEquality", "SystemConsoleNull"})
   private boolean isTerminal() {
     Console console = System.console();
     return tool.out() == System.out && console != null && console.isTerminal();
