@@ -1,8 +1,8 @@
 package org.raftactors.testkit.simulation.check;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.message.PreVoteRequest;
@@ -59,7 +59,7 @@ final class Candidacies {
   private final Memberships memberships;
   private final Candidacy[] candidacies;
 
-  private final Set<Long> enteredTerms = new HashSet<>();
+  private final Set<Long> enteredTerms = new TreeSet<>();
 
   /** The highest term for which anybody has campaigned. */
   private long highest;
