@@ -155,9 +155,8 @@ public interface ApplyContext {
    * raft_state_differences_total}. A replica stops only if a majority of the voters agrees on
    * another digest. It stays stopped, also after a restart, until the cluster replaces it.
    *
-   * <p>From format level 5 on, a replica also stores the digest with its log, and compares a replay
-   * after a start with it. A difference stops the replica. So the hash of a command must never
-   * change.
+   * <p>On a node, a replica also stores the digest with its log, and compares a replay after a
+   * start with it. A difference stops the replica. So the hash of a command must never change.
    *
    * @param hash a 64-bit hash of the command's changes
    */

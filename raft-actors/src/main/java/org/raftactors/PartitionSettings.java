@@ -30,8 +30,6 @@ import org.raftactors.internal.support.settings.SnapshotSettings;
  * @param compareStateEvery number of entries between two comparisons of what replicas applied
  * @param logRetention the part of the log that is kept behind the newest snapshot
  * @param logReaders maximum number of readers that follow the log of a replica at the same time
- * @param hostedEntries true if a replica without a node takes the entries of sessions, request ids,
- *     tickets and timers
  * @param keptResultsBytes bytes of results that are kept for requests that may be sent again
  */
 public record PartitionSettings(
@@ -48,7 +46,6 @@ public record PartitionSettings(
     long compareStateEvery,
     LogRetention logRetention,
     int logReaders,
-    boolean hostedEntries,
     long keptResultsBytes) {
 
   /** Path of the settings in the configuration. */

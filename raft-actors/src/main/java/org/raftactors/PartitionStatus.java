@@ -32,10 +32,9 @@ import org.raftactors.core.membership.ReplicaId;
  * @param outgoing the voters before, while both they and the new ones must agree; else empty
  * @param removed true if the replica was ended ({@link RaftPartition#end}): it never starts again
  * @param lastReplica the highest replica id that its members have ever had: one up to there that is
- *     no member will never be one again; 0 if it does not run, or an earlier release does not tell
+ *     no member will never be one again; 0 if it does not run
  * @param asleep true while it is idle, has no timer and sends nothing; any request wakes it
- * @param generation the committed generation of its key range; 0 if it does not run, or an earlier
- *     release does not tell
+ * @param generation the committed generation of its key range; 0 if it does not run
  * @param sealed true while it serves nobody, since it is being merged or removed
  * @param divisible true if its state machine can split and merge; empty until that has started
  * @param snapshotGeneration the generation in its newest snapshot, 0 if there is none

@@ -83,8 +83,7 @@ public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyT
   }
 
   /**
-   * Binds the request to one key range of the partition. Replicas of the first release cannot read
-   * such a request.
+   * Binds the request to one key range of the partition.
    *
    * @param routedBy the generation of that range
    * @param answerTo gets the usual answer, or one {@link WrongGeneration} instead

@@ -76,8 +76,7 @@ public final class RaftStreams<C> {
   }
 
   /**
-   * Adds each command's sender, result and changed rows. Replicas of release 0.4.0 cannot serve
-   * these streams.
+   * Adds each command's sender, result and changed rows.
    *
    * @param results the application's codec for results
    * @param <R> results

@@ -114,7 +114,7 @@ public final class ReplicaData {
    * org.raftactors.ApplyContext#owns} answers in {@link #asOf} as it did at the replica. The
    * replicas of a node's data know their keys already.
    *
-   * @param range gives what {@link org.raftactors.internal.actor.lookup.ReplicaLookup#initialRange}
+   * @param range gives what {@link org.raftactors.internal.actor.lookup.ReplicaNode#initialRange}
    *     gave the replica; it is called only if the state machine asks for a key
    * @return the same data with that range
    */
@@ -127,8 +127,8 @@ public final class ReplicaData {
    * {@link ReplicaContext#keySpace()} in {@link #asOf}. The replicas of a node's data know it
    * already.
    *
-   * @param space gives what {@link org.raftactors.internal.actor.lookup.ReplicaLookup#keySpace}
-   *     gave the replica; it is called only if the application asks for it
+   * @param space gives what {@link org.raftactors.internal.actor.lookup.ReplicaNode#keySpace} gave
+   *     the replica; it is called only if the application asks for it
    * @return the same data with that key space
    */
   @InternalApi

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.commands.post.Declined;
@@ -14,7 +14,6 @@ import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SettingsReader;
 
@@ -93,12 +92,11 @@ final class CommandWatch {
   }
 
   private void abort(RunningCommand command, long now) {
-    ReplicaLookup lookup = incarnation.blueprint().environment().lookup();
+    ReplicaNode node = incarnation.blueprint().node();
     RuntimeException place = command.timeout();
     core.machine().excuse(now + GRACE);
-    if (command.key == null
-        || !lookup.allows(Feature.SUSPENDED_KEYS)
-        || !core.proposals().canInterpose()) {
+    // Only the operator of a node can resume a key whose command never ends.
+    if (command.key == null || node.id().isEmpty() || !core.proposals().canInterpose()) {
       command.abort(place, null);
       return;
     }
@@ -107,7 +105,7 @@ final class CommandWatch {
     Suspension suspension =
         new Suspension(command.key, type, id, Suspension.Stage.HANGING, 0, 0, 0);
     if (command.abort(new Declined(RejectCause.KEY_SUSPENDED), suspension)) {
-      long position = lookup.keySpace().position(command.key);
+      long position = node.keySpace().position(command.key);
       var entry =
           new ExactlyOnceEntry.Plain(position, suspension.request(Suspension.Stage.HANGING, 0));
       core.proposals().interpose(Payload.of(entry.encode()), now);

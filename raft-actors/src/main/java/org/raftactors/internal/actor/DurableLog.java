@@ -128,12 +128,7 @@ final class DurableLog {
     this.start = start;
     this.listener = listener;
     this.hadJournal =
-        blueprint
-            .environment()
-            .lookup()
-            .deferredStart()
-            .filter(DeferredStart::hadJournal)
-            .isPresent();
+        blueprint.node().deferredStart().filter(DeferredStart::hadJournal).isPresent();
   }
 
   /** The behavior: Pekko's Scala API, since only it can switch the publishing of events off. */

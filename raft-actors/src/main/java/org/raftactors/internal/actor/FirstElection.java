@@ -39,7 +39,7 @@ final class FirstElection {
       long now = incarnation.blueprint().environment().clock().nanos();
       FirstCampaign campaign = new FirstCampaign(core, birth.seed().position().term(), now);
       this.newborn = birth.campaigns() ? campaign : null;
-    } else if (start == null && incarnation.blueprint().environment().lookup().campaignsFirst()) {
+    } else if (start == null && incarnation.blueprint().node().campaignsFirst()) {
       this.newborn = new FirstCampaign(core);
     }
   }

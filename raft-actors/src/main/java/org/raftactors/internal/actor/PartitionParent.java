@@ -148,11 +148,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                 clock::nanos,
                 clock::wallClockMillis);
     this.spawnedAt = clock.nanos();
-    blueprint
-        .environment()
-        .lookup()
-        .deferredStart()
-        .ifPresentOrElse(this::defer, this::startReplica);
+    blueprint.node().deferredStart().ifPresentOrElse(this::defer, this::startReplica);
   }
 
   /**

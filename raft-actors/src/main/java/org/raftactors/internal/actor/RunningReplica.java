@@ -103,7 +103,7 @@ final class RunningReplica<C, Q, R> {
   private final ProposalIntake proposalIntake;
   private final ExactlyOnceWork hosted;
   private final ReadIntake readIntake;
-  private final MemberChanges memberChanges;
+
   private final LogReaders logReaders;
   private final LogPurge purge;
   private final MachineWatch machineWatch;
@@ -146,19 +146,18 @@ final class RunningReplica<C, Q, R> {
     this.firstElection = new FirstElection(incarnation, core);
     this.emptyStart = new EmptyStartLog(blueprint.label(), monitor.failures(), clock.nanos());
     this.memory = new LogMemory(context.getSystem(), blueprint.settings().core());
-    this.sleep = new SleepReports(core, blueprint.environment().lookup(), tails);
+    this.sleep = new SleepReports(core, blueprint.node(), tails);
     ActorRef<RaftPartition.Command> self = context.getSelf();
     this.leaderLink =
         new LeaderLink(
             blueprint.spec().partition(), core, peers, () -> self.tell(ShellMessage.Tick.INSTANCE));
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
-    this.proposalIntake =
-        new ProposalIntake(context.getSystem(), blueprint, answers, monitor, peers);
+    this.proposalIntake = new ProposalIntake(context.getSystem(), blueprint, answers, monitor);
     this.hosted =
         new ExactlyOnceWork(context, incarnation, core, answers, proposalIntake, peers, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
-    this.memberChanges = new MemberChanges(peers);
+
     this.logReaders =
         new LogReaders(
             blueprint, new ReplicaLog(context, incarnation, core, this::durable, hosted::progress));
@@ -276,14 +275,13 @@ final class RunningReplica<C, Q, R> {
   /** Rejects a proposal that this leader must not put into its log, and returns true then. */
   private boolean rejectsWrite(RaftPartition.Command message) {
     boolean rejects =
-        (writeChecks.holdsWrites() || hosted.lacksLevel())
+        writeChecks.holdsWrites()
             && core.role() == Role.LEADER
             && (message instanceof Propose
                 || message instanceof ProposeBatch
                 || message instanceof ProposeExactlyOnce);
     if (rejects) {
-      RejectCause cause =
-          writeChecks.holdsWrites() ? RejectCause.STATES_DIFFER : RejectCause.LEVEL_NOT_RAISED;
+      RejectCause cause = RejectCause.STATES_DIFFER;
       incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
       CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
     }
@@ -344,9 +342,9 @@ final class RunningReplica<C, Q, R> {
           patient.patience().toNanos(),
           now);
     } else if (message instanceof ChangeMembers change) {
-      memberChanges.change(core, change, now);
+      MemberChanges.change(core, change, now);
     } else if (message instanceof Reshape reshape) {
-      memberChanges.reshape(core, reshape, now);
+      MemberChanges.reshape(core, reshape, now);
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
     } else if (message instanceof PurgeLog request) {
@@ -373,7 +371,7 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof ShellMessage.Tick) {
       commandWatch.tick(timerAt, now);
       timerAt = NEVER;
-      core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
+      core.avoidLeading(incarnation.blueprint().node().isDrained());
       core.tick(now, clock.steadyMillis());
       readIntake.readClocks(now);
       snapshots.makeRoom(durable(), now);

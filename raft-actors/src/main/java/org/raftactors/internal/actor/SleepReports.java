@@ -2,7 +2,7 @@ package org.raftactors.internal.actor;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.shared.TailBudget;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.sleep.Asleep;
@@ -19,10 +19,10 @@ final class SleepReports {
   private final @Nullable SleepWatch watch;
   private @Nullable Asleep reported;
 
-  SleepReports(RaftCore core, ReplicaLookup lookup, TailBudget tails) {
+  SleepReports(RaftCore core, ReplicaNode node, TailBudget tails) {
     this.core = core;
     this.tails = tails;
-    this.watch = lookup.sleepWatch().orElse(null);
+    this.watch = node.sleepWatch().orElse(null);
     if (watch != null) {
       core.allowSleep(watch);
     }

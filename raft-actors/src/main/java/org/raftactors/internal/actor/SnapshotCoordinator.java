@@ -32,7 +32,7 @@ import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.codec.SnapshotMessage;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 
 /**
@@ -168,21 +168,13 @@ final class SnapshotCoordinator {
     ActorRef<RaftPartition.Command> way = peers.stable(effect.to());
     if (way == null) {
       notSent(effect, "its place is unknown");
-    } else if (peers.isOfOlderRelease(effect.to()) && !core.members().isPlain()) {
-      notSent(effect, "its release cannot read who the members are");
-    } else if (!peers.hasToldLevel(effect.to())
-        && blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES)) {
-      // A sender would find that out only after it has read the whole file.
-      notSent(effect, "it has not answered a heartbeat yet");
+    } else if (!peers.reads(effect.to(), FormatLevel.BASE_PEER)) {
+      // Otherwise a sender would read the whole file for a replica that is down.
+      notSent(effect, "it has not answered a heartbeat yet, or its release is too old");
     } else if (children == null) {
       notSent(effect, "the snapshots here are not open yet");
     } else if (!children.send(
-        new SnapshotSender.Order(
-            effect.to(),
-            way,
-            effect.atLeastIndex(),
-            effect.term(),
-            peers.reads(effect.to(), Feature.HOSTED_ENTRIES)))) {
+        new SnapshotSender.Order(effect.to(), way, effect.atLeastIndex(), effect.term()))) {
       notSent(effect, "that of an earlier term has not ended yet");
     }
   }

@@ -37,8 +37,7 @@ public final class StorageDiscard {
    * @param settings of the partition
    * @param spec the replica, whose actor has stopped
    * @param factory deletes the storage
-   * @param node as in the replica's {@link
-   *     org.raftactors.internal.actor.lookup.ReplicaLookup#node()}
+   * @param node as in the replica's {@link org.raftactors.internal.actor.lookup.ReplicaNode#id()}
    * @param end ends the journal first, so that no crash leaves a live replica with half its storage
    * @return completed when the storage is gone
    */

@@ -58,7 +58,7 @@ final class Lease {
     }
   }
 
-  /** A follower without leases, or of a release before them, promises nothing. */
+  /** A follower without leases promises nothing. */
   void acknowledged(ReplicaId follower, HeartbeatAck ack) {
     long timeout = state.settings.electionTimeoutMin();
     long promised = Math.min(ack.promiseNanos(), timeout);

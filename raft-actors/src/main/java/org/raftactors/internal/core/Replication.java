@@ -150,7 +150,7 @@ final class Replication {
         state.configuration(), voter -> voter.equals(state.self) || voter.equals(other));
   }
 
-  /** A follower of a release up to 0.7.0 does not conclude that a read's index is committed. */
+  /** Without this heartbeat, a follower that has just started would compare its log with the leader's only at the next one, and its read would wait. */
   void tellCommit(ReplicaId reader, long readIndex) {
     Progress progress = followers.get(reader);
     if (progress != null && progress.toldCommit() < readIndex) {

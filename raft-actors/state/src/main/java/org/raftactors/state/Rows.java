@@ -253,8 +253,6 @@ public interface Rows {
    *       request back.
    *   <li>{@code call-backlog-full}: a million calls of this kind wait in this partition. A command
    *       that a key or a timer has sent may always call.
-   *   <li>{@code level-not-raised}: the cluster is below format level 8, or a member of the group
-   *       may still run release 0.6.0.
    * </ul>
    *
    * @param request all that the handler needs, in at most 64 KiB

@@ -144,9 +144,7 @@ public final class StateStore implements Extension, AutoCloseable {
    * Every replica runs these itself, so leave {@code apply} unchanged until {@code raft-admin purge
    * --finish-switch} has succeeded.
    *
-   * <p>This raises the cluster to format level 6. Writes are rejected as {@code level-not-raised}
-   * while a node runs a release before 0.5.0. Several applications of a node may each have a
-   * factory of the same store.
+   * <p>Several applications of a node may each have a factory of the same store.
    *
    * @param machine runs the commands of all leaders, and the queries of all replicas
    * @param <C> commands
@@ -163,11 +161,6 @@ public final class StateStore implements Extension, AutoCloseable {
   /**
    * Makes a factory like {@link #recording(DiskMachine)}, for a machine that {@linkplain
    * Rows#call(Object) calls} other systems. It serves nodes and groups alike.
-   *
-   * <p>Calls need format level 8, which a new cluster has. After an upgrade, commands that call are
-   * rejected as {@code level-not-raised} until an operator raises the level. A group has no level,
-   * and takes calls once its members run a release that has them. Its first call ends the way back
-   * to release 0.6.0.
    *
    * @param machine runs the commands of all leaders, and the queries of all replicas
    * @param calls the handlers, which run on the nodes of the leaders, and never in an inspection

@@ -24,7 +24,6 @@ import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.core.message.WriteDigests;
 import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.core.write.Written;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.monitoring.StatusDetail;
 import org.raftactors.internal.support.monitoring.WriteAlarms;
@@ -156,9 +155,7 @@ public final class WriteChecks implements WriteComparison.Shell {
     boolean before = withheld;
     if (comparison(now).mayBeOutvoted()) {
       withheld = start.withholds(core.leader() != null, now);
-      // A follower does not know the releases of the members, and releases before 0.3.0 log each
-      // question that they drop. So the leader's checks take over when the wait has ended.
-      if (withheld && start.asks(now) && allCompare()) {
+      if (withheld && start.asks(now)) {
         comparison(now).check();
       }
     } else {
@@ -207,16 +204,11 @@ public final class WriteChecks implements WriteComparison.Shell {
     }
   }
 
-  /** Only a leader knows the releases of the members. Older releases cannot read these messages. */
   private void check(WriteComparison present, long now) {
-    if (core.role() == Role.LEADER && allCompare()) {
+    if (core.role() == Role.LEADER) {
       checkAt = now + CHECK_EVERY_NANOS;
       present.check();
     }
-  }
-
-  private boolean allCompare() {
-    return members().members().stream().noneMatch(each -> peers.lacks(each, Feature.WRITE_DIGESTS));
   }
 
   public void stop() {

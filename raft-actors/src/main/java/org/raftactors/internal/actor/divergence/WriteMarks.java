@@ -12,7 +12,6 @@ import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.write.WriteMark;
 import org.raftactors.internal.core.write.Written;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Stores the {@link WriteMark} for the {@link ReplayCheck} of the next start. The mark travels in
@@ -22,6 +21,9 @@ import org.raftactors.internal.support.format.Feature;
  *
  * <p>A replica that is known to have no majority for its writes removes its mark. No version of the
  * code could repeat these writes on all replicas, and corrected code must be able to start.
+ *
+ * <p>A replica without a node stores no mark. If no code repeats the earlier writes, only the
+ * recovery of a cluster gets past the check, so such a replica could never start again.
  */
 final class WriteMarks {
 
@@ -71,7 +73,7 @@ final class WriteMarks {
 
   /** Returns the mark that the journal lacks, or null. */
   private @Nullable WriteMark due() {
-    if (applied == null || !blueprint.environment().lookup().allows(Feature.REPLAY_CHECKS)) {
+    if (applied == null || blueprint.node().id().isEmpty()) {
       return null;
     }
     WriteMark wanted = lacksMajority.getAsBoolean() ? WriteMark.NONE : applied;

@@ -3,10 +3,8 @@ package org.raftactors.internal.actor.intake;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
-import org.raftactors.RejectReason;
 import org.raftactors.Role;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
@@ -25,7 +23,6 @@ import org.raftactors.internal.core.once.Envelope;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.StoredIds;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
@@ -51,7 +48,6 @@ final class ExactlyOnceIntake {
 
   private long numbersUsedAt;
   private boolean takesBatches;
-  private OptionalLong firstRefusedAt = OptionalLong.empty();
 
   ExactlyOnceIntake(
       Incarnation<?, ?, ?> incarnation,
@@ -82,33 +78,12 @@ final class ExactlyOnceIntake {
     if (plain.isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
       return;
     }
-    if (core.role() == Role.LEADER && !isAdmitted(blueprint, core)) {
-      warnIfRefusalLasts(now);
-      monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
-      CoreAnswers.rejectAll(
-          batch, CoreAnswers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
-    } else if (!plain.refusesForSpace(core, batch, now)) {
+    if (!plain.refusesForSpace(core, batch, now)) {
       Sorting sorting = new Sorting(batch, admission.isFull(now), now);
       for (int place = 0; place < batch.requests().size(); place++) {
         sorting.sort(place);
       }
       sorting.finish();
-    }
-  }
-
-  /** A node's replica may learn of the raised format level a moment after the client does. */
-  private void warnIfRefusalLasts(long now) {
-    if (firstRefusedAt.isEmpty()) {
-      firstRefusedAt = OptionalLong.of(now);
-    } else if (now - firstRefusedAt.getAsLong()
-        > 2 * blueprint.settings().core().electionTimeoutMax()) {
-      monitor
-          .failures()
-          .warn(
-              "{} refuses sessions, request ids, tickets and timers until all replicas are known to"
-                  + " read them. Without a node, say so by raft-actors.partition.hosted-entries ="
-                  + " on",
-              blueprint.label());
     }
   }
 
@@ -120,12 +95,6 @@ final class ExactlyOnceIntake {
       admitted.places().forEach(sorting::sort);
       sorting.finish();
     }
-  }
-
-  static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint, RaftCore core) {
-    return blueprint.settings().hostedEntries()
-        || core.proposals().areEvaluated()
-        || blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES);
   }
 
   private boolean refusesBatch(ExactlyOnceEntry entry) {

@@ -62,13 +62,7 @@ public final class ExactlyOnceWork {
     this.testClock = TestClock.of(context.getSystem());
     this.shown = Recordings.get(context.getSystem());
     this.persistenceId = incarnation.blueprint().spec().persistenceId();
-    this.recording =
-        new RecordingMode(
-            incarnation.blueprint().environment().lookup(),
-            core,
-            peers,
-            incarnation.tenancy()::peersReadCalls,
-            incarnation.tenancy()::peersReadTraces);
+    this.recording = new RecordingMode(core);
     this.intake =
         new ExactlyOnceIntake(
             incarnation,
@@ -79,7 +73,7 @@ public final class ExactlyOnceWork {
             admission,
             recording,
             IdLifetime.get(context.getSystem()));
-    this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission, plain);
+    this.quiet = new QuietTime(context, core, admission, plain);
     this.timers = new TimerFiring(context, incarnation, core, plain);
   }
 
@@ -95,11 +89,6 @@ public final class ExactlyOnceWork {
     recording.machineStarted(machine.records());
     replica = new Recordings.Replica(machine.records(), () -> progress().idRowsMillis());
     shown.replicas().put(persistenceId, replica);
-  }
-
-  /** True while this leader would record, and not all replicas are known to read records. */
-  public boolean lacksLevel() {
-    return recording.lacksLevel();
   }
 
   public void propose(ProposeExactlyOnce batch, long now) {
@@ -136,7 +125,7 @@ public final class ExactlyOnceWork {
     intake.stepEnded(now);
     ExactlyOnceProgress progress = progress();
     recording.follow(progress, now);
-    if (holdsTimers || recording.lacksLevel()) {
+    if (holdsTimers) {
       timers.stop();
     } else {
       timers.advance(Math.min(progress.nextDueMillis(), host.scheduledMillis()), now);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
@@ -22,7 +21,6 @@ import org.raftactors.internal.actor.machine.answering.Fencing;
 import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
 import org.raftactors.internal.actor.machine.answering.SingleCommand;
 import org.raftactors.internal.actor.machine.applying.CommandCheck;
-import org.raftactors.internal.actor.shared.Peers;
 import org.raftactors.internal.core.CoreStatus;
 import org.raftactors.internal.core.PeerStatus;
 import org.raftactors.internal.core.Proposal;
@@ -30,7 +28,6 @@ import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.remoting.BatchFences;
-import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 import org.raftactors.internal.support.requests.ProposeBatch;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
@@ -49,23 +46,21 @@ public final class ProposalIntake {
   private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
   final CommandCheck commandCheck;
-  private final LargeMessages large;
+
   private final BatchFences fences;
-  private final Peers peers;
 
   public ProposalIntake(
       ActorSystem<?> system,
       ReplicaBlueprint<?, ?, ?> blueprint,
       CoreAnswers answers,
-      ReplicaMonitor monitor,
-      Peers peers) {
+      ReplicaMonitor monitor) {
     this.system = system;
     this.blueprint = blueprint;
     this.answers = answers;
     this.monitor = monitor;
-    this.large = LargeMessages.get(system);
+
     this.fences = BatchFences.get(system);
-    this.peers = peers;
+
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
     this.commandCheck = new CommandCheck(blueprint, monitor.failures(), Tracing.get(system));
   }
@@ -87,10 +82,10 @@ public final class ProposalIntake {
         core.propose(new Proposal(command, propose, EntryKind.COMMAND, generation), now);
         return;
       }
-      Object decoded = decode(core, command, propose.replyTo());
+      Object decoded = commandCheck.decode(command, propose.replyTo());
       if (decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
-        CoreAnswers.tell(propose.replyTo(), unreadable(core, command));
+        CoreAnswers.tell(propose.replyTo(), unreadable(command));
       } else {
         SingleCommand waiter = new SingleCommand(propose, decoded);
         core.propose(new Proposal(command, waiter, EntryKind.COMMAND, generation), now);
@@ -132,11 +127,11 @@ public final class ProposalIntake {
       boolean looksAtIt =
           !refusesAll && !core.proposals().refuses(command.length(), ahead, bytesAhead, now);
       refusesAll |= !looksAtIt && !commandCheck.isTooLarge(command);
-      Object decoded = looksAtIt ? decode(core, command, batch.replyTo()) : null;
+      Object decoded = looksAtIt ? commandCheck.decode(command, batch.replyTo()) : null;
       BatchedCommand waiter = new BatchedCommand(batch, i, decoded);
       if (looksAtIt && decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
-        refusals.tell(waiter, unreadable(core, command));
+        refusals.tell(waiter, unreadable(command));
       } else {
         proposals.add(new Proposal(command, waiter, EntryKind.COMMAND, batch.generation()));
         ahead += looksAtIt ? 1 : 0;
@@ -213,34 +208,8 @@ public final class ProposalIntake {
     return there;
   }
 
-  /** Returns null for a command that must not enter the log. The first release takes no parts. */
-  private @Nullable Object decode(RaftCore core, Payload command, Object from) {
-    ReplicaId member = unableToReceive(core, command);
-    if (member != null) {
-      monitor
-          .failures()
-          .warn(
-              "{} refuses a command of {} bytes: it exceeds a frame of remoting, and {} runs an"
-                  + " older release. Upgrade it first",
-              blueprint.label(),
-              command.length(),
-              member);
-      return null;
-    }
-    return commandCheck.decode(command, from);
-  }
-
-  private @Nullable ReplicaId unableToReceive(RaftCore core, Payload command) {
-    return large.exceedsFrame(command.length())
-        ? core.members().members().stream().filter(peers::isOfOlderRelease).findFirst().orElse(null)
-        : null;
-  }
-
-  /** The rejection of a command for which {@link #decode} has returned null. */
-  private ProposalResult<byte[]> unreadable(RaftCore core, Payload command) {
-    if (unableToReceive(core, command) != null) {
-      return CoreAnswers.forGood(RejectCause.TOO_LARGE_FOR_OLDER_RELEASE);
-    }
+  /** The rejection of a command that the leader cannot decode. */
+  private static ProposalResult<byte[]> unreadable(Payload command) {
     return CoreAnswers.forGood(
         command.isIntact() ? RejectCause.COMMAND_UNREADABLE : RejectCause.COMMAND_DAMAGED);
   }

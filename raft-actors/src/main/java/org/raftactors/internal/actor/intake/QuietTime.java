@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.Role;
-import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
@@ -21,7 +20,6 @@ import org.raftactors.internal.core.once.Envelope;
 import org.raftactors.internal.core.once.ExactlyOnceTable;
 import org.raftactors.internal.core.once.Expiry;
 import org.raftactors.internal.core.sleep.WakeCause;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.TestClock;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
@@ -33,8 +31,8 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
  * the wall clock or a stop of the cluster therefore still ages the table by one step at most.
  * Belongs to the shell; nothing is durable.
  *
- * <p>Below format level 4, or while a node's budget for these records is used up, the leader may
- * append an empty entry every 10 s instead.
+ * <p>While a node's budget for these records is used up, the leader may append an empty entry every
+ * 10 s instead.
  */
 final class QuietTime {
   private static final long NEVER = Expiry.NEVER;
@@ -50,7 +48,7 @@ final class QuietTime {
   private static final long LATE_MILLIS = 1_000;
 
   private final ActorContext<RaftPartition.Command> context;
-  private final ReplicaBlueprint<?, ?, ?> blueprint;
+
   private final RaftCore core;
   private final TableAdmission admission;
   private final ProposalIntake intake;
@@ -62,20 +60,16 @@ final class QuietTime {
   private long quietSince;
   private long notBefore;
 
-  /** True if the log has records, so that all its replicas read quiet entries, too. */
-  private boolean holdsIdRows;
-
   /** The end of the log since {@link #quietSince}; -1 while nothing is watched. */
   private long lastIndex = -1;
 
   QuietTime(
       ActorContext<RaftPartition.Command> context,
-      ReplicaBlueprint<?, ?, ?> blueprint,
       RaftCore core,
       TableAdmission admission,
       ProposalIntake intake) {
     this.context = context;
-    this.blueprint = blueprint;
+
     this.core = core;
     this.admission = admission;
     this.intake = intake;
@@ -89,7 +83,7 @@ final class QuietTime {
       stop();
       return;
     }
-    holdsIdRows = table.idRowsMillis() >= 0;
+
     long millis = millisAt(now);
     if (core.proposals().lastProposedIndex() != lastIndex) {
       lastIndex = core.proposals().lastProposedIndex();
@@ -124,26 +118,20 @@ final class QuietTime {
   }
 
   /**
-   * Returns the length of the quiet after which an entry is due. Entries count for one step only if
-   * an older release may read them. Under a full budget, no gap may be longer than a step, so that
-   * idle sessions expire, too.
+   * Returns the length of the quiet after which an entry is due. Under a full budget, no gap may be
+   * longer than a step, so that idle sessions expire, too.
    */
   private long quietNeeded(Expiry expiry, long now) {
-    if (admission.isFull(now) || (expiry.recordMillis() != NEVER && !countsLongGaps())) {
+    if (admission.isFull(now)) {
       return STEP_MILLIS;
     }
     return Math.max(STEP_MILLIS, Math.min(expiry.recordMillis(), expiry.ticketMillis()));
   }
 
-  private boolean countsLongGaps() {
-    return blueprint.environment().lookup().allows(Feature.QUIET_TIME) || holdsIdRows;
-  }
-
   private void propose(long quietMillis, long now) {
-    Payload entry = Payload.of(Envelope.quiet(countsLongGaps() ? quietMillis : 0));
+    Payload entry = Payload.of(Envelope.quiet(quietMillis));
     core.wake(WakeCause.REQUEST, now);
-    if (ExactlyOnceIntake.isAdmitted(blueprint, core)
-        && core.appliedIndex() >= lastIndex
+    if (core.appliedIndex() >= lastIndex
         && core.machine().condition(now) == MachineCondition.SERVING
         && !core.proposals().refuses(entry.length(), 0, 0, now)
         && intake.admitsOwnEntry(core, now)) {

@@ -7,6 +7,7 @@ import org.raftactors.LogStore;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.commands.snapshot.SnapshotLimits;
@@ -52,15 +53,20 @@ public record ReplicaBlueprint<C, Q, R>(
   }
 
   public Optional<Birth> birth() {
-    return environment.lookup().birth();
+    return node().birth();
   }
 
   public ReshapeWatch reshapeWatch() {
-    return environment.lookup().reshapeWatch();
+    return node().reshapeWatch();
   }
 
   /** Name of the replica in logs and errors. */
   public String label() {
     return spec.partition() + "/" + spec.self();
+  }
+
+  /** Returns the node on which the replica runs. */
+  public ReplicaNode node() {
+    return environment.lookup().node();
   }
 }

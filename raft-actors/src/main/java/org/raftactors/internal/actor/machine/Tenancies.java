@@ -43,8 +43,7 @@ public final class Tenancies {
 
   /** Asks for the state machine of a replica, in the name of one incarnation. */
   public Tenancy request(ActorSystem<?> system, ReplicaBlueprint<?, ?, ?> blueprint) {
-    return request(
-        system, blueprint.settings(), blueprint.spec(), blueprint.environment().lookup().node());
+    return request(system, blueprint.settings(), blueprint.spec(), blueprint.node().id());
   }
 
   /** The same for any work on the storage of a replica's state machine. */

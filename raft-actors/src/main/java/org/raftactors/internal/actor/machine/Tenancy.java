@@ -65,8 +65,7 @@ public final class Tenancy {
   private volatile @Nullable ResultStore results;
   private volatile @Nullable Post post;
   private volatile @Nullable Recorder recorder;
-  private volatile boolean peersReadCalls;
-  private volatile boolean peersReadTraces;
+
   private @Nullable TrackedView view;
   private boolean open;
   private volatile boolean left;
@@ -303,23 +302,6 @@ public final class Tenancy {
   /** Returns the recorder of the present state machine, to be called only within a use. */
   public @Nullable Recorder recorder() {
     return recorder;
-  }
-
-  /** Notes what the leader of a group knows about the releases of its members. */
-  public void peersReadCalls(boolean read) {
-    peersReadCalls = read;
-  }
-
-  public boolean peersReadCalls() {
-    return peersReadCalls;
-  }
-
-  public void peersReadTraces(boolean read) {
-    peersReadTraces = read;
-  }
-
-  public boolean peersReadTraces() {
-    return peersReadTraces;
   }
 
   /** Takes an instance that another replica has made as its first. Only within a use. */

@@ -11,7 +11,6 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
-import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.core.message.AppendAccepted;
 import org.raftactors.internal.core.message.AppendRejected;
@@ -23,15 +22,14 @@ import org.raftactors.internal.core.message.ReadIndexRequest;
 import org.raftactors.internal.core.message.ReadIndexResponse;
 import org.raftactors.internal.core.message.SleepRequest;
 import org.raftactors.internal.core.message.SleepResponse;
-import org.raftactors.internal.core.once.Envelope;
-import org.raftactors.internal.core.once.Recorded;
-import org.raftactors.internal.core.reshape.Attachment;
 import org.raftactors.internal.core.sleep.SleepWatch;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.codec.LinkAddress;
 import org.raftactors.internal.support.codec.PeerMessage;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.memory.TableBudget;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The ways to the other replicas. Each has a stable reference, its parent, and perhaps a direct
@@ -47,8 +45,9 @@ import org.raftactors.internal.support.memory.TableBudget;
  * found in any case. Between replicas that may sleep it goes as heartbeats do: remoting cannot
  * carry the thousands of elections that one dead node causes there.
  *
- * <p>Members in the log, and exactly-once entries, are for those who have said that their release
- * can read them: see {@code MemberChanges}.
+ * <p>Each answer to a heartbeat or a vote request tells the {@linkplain FormatLevel peer level} of
+ * its sender. A replica below the lowest supported level gets no entries, because it could misread
+ * them.
  */
 public final class Peers {
 
@@ -78,10 +77,12 @@ public final class Peers {
 
     long acknowledgedAt;
 
-    boolean reads(Feature feature) {
-      return level >= feature.peerLevel();
+    boolean isUnsupported() {
+      return level != UNKNOWN && level < FormatLevel.BASE_PEER;
     }
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
   /** For how many times the trusted time a link is used without a sign of remoting. */
   private static final long LINK_FOR = 2;
@@ -91,6 +92,7 @@ public final class Peers {
   /** Time for which a report of full tables counts. A dead follower must not stop new requests. */
   private static final long FULL_TABLES_FOR = Duration.ofSeconds(15).toNanos();
 
+  private final ReplicaSpec spec;
   private final long group;
   private final ReplicaId self;
   private final ActorRef<RaftPartition.Command> selfDirect;
@@ -102,7 +104,6 @@ public final class Peers {
   private final @Nullable SleepWatch sleepWatch;
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private @Nullable Configuration members;
-  private long levelChanges;
 
   /**
    * The peers of a new incarnation.
@@ -123,6 +124,7 @@ public final class Peers {
       ReplicaLinks links,
       Framing framing,
       ReplicaLookup lookup) {
+    this.spec = spec;
     this.group = PeerMessage.group(spec);
     this.self = spec.self();
     this.selfDirect = selfDirect;
@@ -130,7 +132,7 @@ public final class Peers {
     this.links = links;
     this.framing = framing;
     this.lookup = lookup;
-    this.sleepWatch = lookup.sleepWatch().orElse(null);
+    this.sleepWatch = lookup.node().sleepWatch().orElse(null);
     stable.forEach(this::connect);
     links.attach(group, self, selfDirect);
   }
@@ -169,35 +171,15 @@ public final class Peers {
     }
   }
 
-  /** True if a replica has answered, and its release cannot read members in the log. */
-  public boolean isOfOlderRelease(ReplicaId replica) {
-    Peer peer = peers.get(replica);
-    return peer != null && peer.level == 0;
-  }
-
   /** Returns the link to the process from which a replica was last heard. */
   public ReplicaLinks.Link linkTo(@Nullable ReplicaId replica) {
     Peer peer = peers.get(replica);
     return peer == null || peer.link == null ? ReplicaLinks.NO_LINK : peer.link;
   }
 
-  /** Returns a number that rises whenever a replica tells another level than before. */
-  public long levelChanges() {
-    return levelChanges;
-  }
-
-  public boolean hasToldLevel(ReplicaId replica) {
-    return peer(replica).level != UNKNOWN;
-  }
-
-  /** True if a replica has said that its release has a feature. */
-  public boolean reads(ReplicaId replica, Feature feature) {
-    return peer(replica).reads(feature);
-  }
-
-  /** True if a replica has answered, and its release lacks a feature. */
-  public boolean lacks(ReplicaId replica, Feature feature) {
-    return hasToldLevel(replica) && !reads(replica, feature);
+  /** True if a replica has told at least this peer level. A new format must wait for that. */
+  public boolean reads(ReplicaId replica, int peerLevel) {
+    return peer(replica).level >= peerLevel;
   }
 
   /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
@@ -215,30 +197,6 @@ public final class Peers {
     return false;
   }
 
-  private static boolean canRead(Peer peer, RaftMessage message) {
-    if (message instanceof SleepRequest) {
-      return peer.level > 0; // its node may have been downgraded since its last hello
-    }
-    return peer.reads(Feature.RECORDING)
-        || !(message instanceof AppendRequest append)
-        || append.entries().stream().allMatch(entry -> canRead(peer, entry));
-  }
-
-  private static boolean canRead(Peer peer, LogEntry entry) {
-    return switch (entry.kind()) {
-      case NO_OP, COMMAND -> true;
-      case CONFIGURATION ->
-          peer.reads(Attachment.of(entry) == null ? Feature.MEMBER_CHANGES : Feature.RESHAPING);
-      case HOSTED ->
-          Recorded.isIn(entry.payload())
-              ? peer.reads(Feature.RECORDING)
-              : peer.reads(
-                  Envelope.isEnvelope(entry.payload())
-                      ? Feature.KEY_OWNERS
-                      : Feature.HOSTED_ENTRIES);
-    };
-  }
-
   /** Tells whether a message is for this replica; also learns the way back from it. */
   public boolean accepts(PeerMessage message, long now) {
     if (message.group() != group || !message.to().equals(self) || message.from().equals(self)) {
@@ -247,9 +205,7 @@ public final class Peers {
       return false;
     }
     if (PeerMessage.tellsLevel(message.message())) {
-      Peer peer = peer(message.from());
-      levelChanges += peer.level == message.level() ? 0 : 1;
-      peer.level = message.level();
+      noteLevel(message.from(), message.level());
     }
     if (message.message() instanceof HeartbeatAck ack) {
       Peer follower = peer(message.from());
@@ -273,6 +229,26 @@ public final class Peers {
     return true;
   }
 
+  private void noteLevel(ReplicaId replica, int level) {
+    Peer peer = peer(replica);
+    boolean isNew = peer.level != level;
+    peer.level = level;
+    // A node checks the releases of the other nodes itself, once for all its partitions.
+    if (isNew && peer.isUnsupported() && lookup.node().id().isEmpty()) {
+      LOG.error(
+          "Replica {} of partition {} in '{}' runs an unsupported release of Raft Actors: it"
+              + " reports peer level {}, and this release needs at least {}. It gets no entries, so"
+              + " writes fail unless the others are a majority. Stop that replica, and start it"
+              + " from the same directory with this release. For an upgrade without a pause, first"
+              + " bring all replicas to release 0.8.0",
+          replica.value(),
+          spec.partition().value(),
+          spec.clusterId(),
+          level,
+          FormatLevel.BASE_PEER);
+    }
+  }
+
   /** Sends, or drops if there is no way known: messages between replicas may always get lost. */
   public void send(ReplicaId to, RaftMessage content, long now) {
     RaftMessage message =
@@ -281,8 +257,8 @@ public final class Peers {
             : content;
     Peer peer = peer(to);
     locate(to, peer, !isFrequent(message));
-    if (!canRead(peer, message)) {
-      return; // counts as lost: sent again once the replica has answered a heartbeat
+    if (peer.isUnsupported() && message instanceof AppendRequest) {
+      return; // It counts as lost, and so is sent again until the replica has been upgraded.
     }
     ReplicaLinks.Link link = peer.link == null ? ReplicaLinks.NO_LINK : peer.link;
     // Without a known parent, the link may work where the direct reference is out of date.
@@ -301,7 +277,7 @@ public final class Peers {
             ? !peer.heartbeatCameByParent
             : mayLink && (heartbeat || maySleep(to));
     LinkAddress own = links.address();
-    int level = PeerMessage.tellsLevel(message) ? Feature.NEWEST_PEER_LEVEL : 0;
+    int level = PeerMessage.tellsLevel(message) ? FormatLevel.NEWEST_PEER : 0;
     boolean linked =
         byLink && link.sendPromptly(new PeerMessage(group, self, to, null, own, message, level));
     if (!linked || (heartbeat && isProofDue(peer, link, now))) {

@@ -11,9 +11,8 @@ import org.raftactors.internal.core.once.ExactlyOnceTable;
 /**
  * The table of an {@link ExactlyOnceState} at one entry, as a state machine on disk stores it
  * beside its rows. Its bytes are big-endian: the version (byte), index and term of the entry,
- * {@code knownAfter} and {@code lastIndex} (longs), {@link ExactlyOnceTable#needsThirdRelease}
- * (byte), and the sections of the table's image (int id, int length, bytes) up to the end. The
- * database has the checksum.
+ * {@code knownAfter} and {@code lastIndex} (longs), a byte that is ignored, and the sections of the
+ * table's image (int id, int length, bytes) up to the end. The database has the checksum.
  *
  * @param knownAfter the index above which the table knows the entries without effect
  * @param lastIndex the index of the last exactly-once entry
@@ -28,7 +27,7 @@ public record ExactlyOnceCheckpoint(
   public byte[] encode() {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).put(VERSION);
     header.putLong(position.index()).putLong(position.term());
-    header.putLong(knownAfter).putLong(lastIndex).put((byte) (table.needsThirdRelease() ? 1 : 0));
+    header.putLong(knownAfter).putLong(lastIndex).put((byte) 0);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(header.array());
     table.image().writeTo((id, section) -> writeSection(id, section, out));
@@ -57,15 +56,11 @@ public record ExactlyOnceCheckpoint(
       LogPosition position = new LogPosition(in.getLong(), in.getLong());
       long knownAfter = in.getLong();
       long lastIndex = in.getLong();
-      boolean needsThirdRelease = in.get() == 1;
+      var unused = in.get();
       while (in.hasRemaining()) {
         restore.section(in.getInt(), readSection(in));
       }
-      ExactlyOnceTable table = restore.finish();
-      if (needsThirdRelease) {
-        table.noteRefusal();
-      }
-      return new ExactlyOnceCheckpoint(position, table, knownAfter, lastIndex);
+      return new ExactlyOnceCheckpoint(position, restore.finish(), knownAfter, lastIndex);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("it is cut off after " + stored.length + " bytes", e);
     }

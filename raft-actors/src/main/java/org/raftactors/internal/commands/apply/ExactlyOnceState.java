@@ -132,7 +132,7 @@ public final class ExactlyOnceState {
     writes = writes.refused(partition.value(), entry.index());
     refused.add(entry.index(), reason.code());
     if (entry.kind() != EntryKind.HOSTED) { // the table has noted an exactly-once entry
-      skipRefused(entry);
+      table.skip(entry);
     }
   }
 
@@ -140,11 +140,6 @@ public final class ExactlyOnceState {
   public void declined(LogEntry entry) {
     writes = writes.refused(partition.value(), entry.index());
     refused.addDeclined(entry.index());
-    skipRefused(entry);
-  }
-
-  private void skipRefused(LogEntry entry) {
-    table.noteRefusal();
     table.skip(entry);
   }
 
@@ -318,13 +313,13 @@ public final class ExactlyOnceState {
     if (step != null) {
       step.apply(log());
       if (refused.isDeclined(entry.index())) {
-        skipRefused(entry);
+        table.skip(entry);
       }
     } else if (refused.isDeclined(entry.index())) {
       replayDeclined(entry);
     } else if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
-      refusal.ifPresent(code -> skipRefused(entry));
+      refusal.ifPresent(code -> table.skip(entry));
     } else if (refusal.isPresent()) {
       apply(
           entry,
@@ -340,7 +335,7 @@ public final class ExactlyOnceState {
   }
 
   private void replayDeclined(LogEntry entry) {
-    skipRefused(entry);
+    table.skip(entry);
     if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
       return;
@@ -365,11 +360,6 @@ public final class ExactlyOnceState {
   public ExactlyOnceState with(ExactlyOnceCheckpoint later) {
     return new ExactlyOnceState(partition, later.table(), later.knownAfter(), later.lastIndex())
         .shaped(fence, range);
-  }
-
-  /** Keeps the table small from now on, as {@link ExactlyOnceTable#relyOnRecords} describes. */
-  public void relyOnRecords() {
-    table.relyOnRecords();
   }
 
   /** Estimates the memory of the table, with its results. */
@@ -407,11 +397,6 @@ public final class ExactlyOnceState {
   /** Drops all results of a state that is about to be replaced. */
   public void dropResults() {
     table.trimResults(0);
-  }
-
-  /** {@return true if this state or its log holds something that release 0.2.0 cannot read} */
-  public boolean needsThirdRelease() {
-    return table.needsThirdRelease();
   }
 
   /** {@return true if there is no session, request id, ticket or timer that time could end} */

@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
  * version, which would keep a node from going back. The mark is left out if the digest would exceed
  * 1 KiB.
  *
- * <p>Version 2 has {@code uncheckedUntil} (long) after the version. It needs format level 5.
+ * <p>Version 2 has {@code uncheckedUntil} (long) after the version.
  *
  * @param term the term of the entry at that index
  * @param entries the {@link AppliedDigest}, empty if it is not known

@@ -17,8 +17,7 @@ import org.raftactors.internal.support.codec.JacksonMessage;
  * @param configuration in force at that entry, encoded
  * @param pageBytes the size of the whole {@link Page}
  * @param entries the requested part of its bytes
- * @param writes concerns the last index that was asked for; release 0.4.0 neither sends nor reads
- *     it
+ * @param writes concerns the last index that was asked for
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 public record CopiedLog(

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /**
  * The bytes of a backup, all numbers little-endian.
@@ -45,7 +45,7 @@ final class BackupFormat {
   static final int VERSION = 1;
   static final int RESHAPED_VERSION = 2;
   static final int APPLICATIONS_VERSION = 3;
-  static final int NEWEST_VERSION = versionOf(Feature.NEWEST_LEVEL);
+  static final int NEWEST_VERSION = versionOf(FormatLevel.NEWEST);
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;
   static final int CHECK_BYTES = 4;

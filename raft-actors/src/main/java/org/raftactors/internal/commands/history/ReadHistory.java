@@ -7,7 +7,7 @@ import org.raftactors.internal.core.once.Id;
 import org.raftactors.internal.support.codec.JacksonMessage;
 
 /**
- * Asks a replica for a page of a key's history. Release 0.6.0 cannot read this request.
+ * Asks a replica for a page of a key's history.
  *
  * @param position the key's position
  * @param owner the key's digest, which requests with an id carry

@@ -17,6 +17,7 @@ import org.raftactors.internal.support.tracing.Tracing;
 public final class Declined extends RuntimeException implements Tracing.Coded {
   private static final long serialVersionUID = 1L;
 
+  /** The detail of a declined call that stored verdicts name, and that release 0.8.0 can send. */
   private static final String BELOW_LEVEL =
       "The command would make a call, which needs format level 8, and had no effect. Upgrade all"
           + " nodes, and then run 'raft-admin raise-level 8'. In a group, upgrade all members.";
@@ -40,15 +41,10 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
     this.rejection = rejection;
   }
 
-  /** Makes the exception for a call that some replica could not read. */
-  public static Declined callBelowLevel() {
-    return new Declined(BELOW_LEVEL, RejectCause.LEVEL_NOT_RAISED);
-  }
-
   /** Makes the exception for a cause that was recorded. */
   public static Declined of(FailureCause cause, String exception) {
     if (exception.equals(RejectCause.LEVEL_NOT_RAISED.code())) {
-      return callBelowLevel();
+      return new Declined(BELOW_LEVEL, RejectCause.LEVEL_NOT_RAISED);
     }
     return exception.equals(RejectCause.CALL_BACKLOG_FULL.code())
         ? new Declined(RejectCause.CALL_BACKLOG_FULL)
@@ -107,12 +103,11 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
 
   /**
    * Returns what a recording leader writes into the log. A declined call is a failed command, with
-   * the code of its cause in place of an exception's class. Release 0.6.0 must be able to read
-   * that, and would take a new cause for the position of a key.
+   * the code of its cause in place of an exception's class. The format has no cause of its own for
+   * it.
    */
   public Failure.Caused asFailure() {
-    return rejection.equals(RejectCause.LEVEL_NOT_RAISED)
-            || rejection.equals(RejectCause.CALL_BACKLOG_FULL)
+    return rejection.equals(RejectCause.CALL_BACKLOG_FULL)
         ? new Failure.Caused(FailureCause.COMMAND_FAILED, rejection.code())
         : new Failure.Caused(recorded(), "");
   }

@@ -16,13 +16,11 @@ import org.raftactors.internal.core.post.Letter.Stage;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 
 /**
- * Forgets idle pairs. Below format level 8, a key of the pair must also have no rows. It passes
- * over the marks of one partition's targets twice in each <i>quiet time</i>, which is the setting
- * {@code forget-pairs-after}, and compares the old marks with those of their senders. A pair whose
- * marks differ is never forgotten.
+ * Forgets idle pairs. It passes over the marks of one partition's targets twice in each <i>quiet
+ * time</i>, which is the setting {@code forget-pairs-after}, and compares the old marks with those
+ * of their senders. A pair whose marks differ is never forgotten.
  *
  * <ol>
  *   <li>A quiet time after the last letter, the target retires its mark.
@@ -52,9 +50,6 @@ public final class PairSweep {
 
     /** Returns the monotonic time. */
     long nanos();
-
-    /** Tells whether the cluster has the format level of a feature. */
-    boolean allows(Feature feature);
 
     void when(CompletionStage<Runnable> next);
 
@@ -199,9 +194,7 @@ public final class PairSweep {
   }
 
   private void begin() {
-    if (!host.allows(Feature.FORGOTTEN_PAIRS)) {
-      awaitPass(quietMillis / 2);
-    } else if (shared.sweeps.tryAcquire()) {
+    if (shared.sweeps.tryAcquire()) {
       hasPermit = true;
       nextPage();
     } else {
@@ -268,10 +261,7 @@ public final class PairSweep {
   private void askSenders(List<Letter> marks) {
     String key = marks.get(0).from();
     // For a live mark, the sender would also search for rows, which costs several times as much.
-    List<Letter> asked =
-        host.allows(Feature.IDLE_PAIRS)
-            ? marks.stream().map(mark -> mark.inStage(Stage.RETIRED, 0)).toList()
-            : marks;
+    List<Letter> asked = marks.stream().map(mark -> mark.inStage(Stage.RETIRED, 0)).toList();
     var request = carrier.read(key, new Packet(Kind.LAST_SENT, asked));
     await(key, marks, request, sent -> compare(marks, sent));
   }
@@ -287,19 +277,13 @@ public final class PairSweep {
         plan(Kind.FADE, mark);
       } else if (agree && mark.stage() == Stage.RETIRED) {
         forgettable.add(mark);
-      } else if (agree && (mark.stage() == Stage.ALONE || mayRetire(last))) {
+      } else if (agree) {
         plan(Kind.RETIRE, mark); // If it was alone, a restore has brought the sender's mark back.
       }
     }
     if (!forgettable.isEmpty()) {
       propose(Kind.FORGET, forgettable);
     }
-  }
-
-  /** From level 8 on, no sender is asked for its rows, so every idle pair is retired. */
-  private boolean mayRetire(Letter lastSent) {
-    boolean senderHasRows = lastSent.body().length > 0;
-    return !senderHasRows || !post.hasRows(lastSent.to());
   }
 
   private void plan(Kind step, Letter mark) {
@@ -309,7 +293,7 @@ public final class PairSweep {
   private void propose(Kind step, List<Letter> marks) {
     String key = step.isForTargets() ? marks.get(0).to() : marks.get(0).from();
     List<Letter> letters = new ArrayList<>(marks);
-    if (!carrier.isEven() && host.allows(Feature.INHERITED_FLOORS)) {
+    if (!carrier.isEven()) {
       letters.add(Letter.proposer(carrier.cluster()));
     }
     await(

@@ -49,11 +49,6 @@ public interface Post {
       return Optional.empty();
     }
 
-    /** Tells whether all replicas can read calls to other systems. */
-    default boolean allowsCalls() {
-      return true;
-    }
-
     /** Notes the post and the recorder of the instance that is being created. */
     void attach(Post post, Recorder recorder);
   }
@@ -138,9 +133,6 @@ public interface Post {
   /** Answers a query. */
   List<Letter> query(Packet query);
 
-  /** Tells whether the application has rows in a key of this partition. */
-  boolean hasRows(String key);
-
   /** Finds letters to some keys that are not stalled, in a short time and in the pairs' order. */
   Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight);
 
@@ -196,10 +188,7 @@ public interface Post {
     return DONE;
   }
 
-  /**
-   * Encodes the answer to a packet. One more byte marks a delivery that was too slow. Release 0.5.0
-   * ignores that byte, and divides the delivery as it does after a refusal.
-   */
+  /** Encodes the answer to a packet. One more byte marks a delivery that was too slow. */
   static byte[] answer(int verdictOrPlace, boolean tooSlow) {
     return ByteBuffer.allocate(Integer.BYTES + (tooSlow ? 1 : 0)).putInt(verdictOrPlace).array();
   }

@@ -22,7 +22,6 @@ import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.BackOff;
 
@@ -50,9 +49,6 @@ public final class Relay {
     long partition();
 
     long wallClockMillis();
-
-    /** Tells whether the cluster has the format level of a feature. */
-    boolean allows(Feature feature);
 
     void when(CompletionStage<Runnable> next);
 
@@ -210,12 +206,12 @@ public final class Relay {
    */
   List<CompletionStage<Integer>> reopen(List<Letter> marks) {
     List<CompletionStage<Integer>> verdicts = new ArrayList<>();
-    long room = host.allows(Feature.BATCHED_RESETS) ? heaviestEntry : 0;
+
     for (int from = 0, to = 0; from < marks.size(); from = to) {
       long weight = 0;
       do {
         weight += 2 * marks.get(to++).weight();
-      } while (to < marks.size() && weight + 2 * marks.get(to).weight() <= room);
+      } while (to < marks.size() && weight + 2 * marks.get(to).weight() <= heaviestEntry);
       verdicts.add(reopenTogether(List.copyOf(marks.subList(from, to))));
     }
     return verdicts;

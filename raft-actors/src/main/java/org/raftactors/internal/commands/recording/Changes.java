@@ -14,11 +14,10 @@ import org.raftactors.internal.core.post.Trace;
  *
  * <p>The change before a {@link Kind#SEND} may be a {@link Kind#KEY} whose second field has the
  * sender's <i>mark</i> of that pair, as the leader has read it. That only saves the replicas a
- * read. So it needs no format level, and releases up to 0.6.0, whose clients also read changes,
- * ignore it. Marks count towards no limit.
+ * read. A reader may ignore it. Marks count towards no limit.
  *
  * <p>The changes of a command that sends or calls may begin with its {@link Trace}, which has the
- * code 127 and an empty second field. It needs format level 8, and counts towards no limit.
+ * code 127 and an empty second field. It counts towards no limit.
  */
 public final class Changes {
 
@@ -41,7 +40,7 @@ public final class Changes {
      * the call of that name.
      */
     SCHEDULE,
-    /** The id of a call to another system, and the value of its row. Needs format level 8. */
+    /** The id of a call to another system, and the value of its row. */
     CALL
   }
 
@@ -238,7 +237,7 @@ public final class Changes {
 
   /**
    * Returns the changes of one command without its calls and its trace, or the same array if it has
-   * neither. No stream shows them, and a client of release 0.6.0 would fail at them.
+   * neither. No stream shows them.
    */
   public static byte[] withoutCalls(byte[] changes) {
     ByteArrayOutputStream kept = null;

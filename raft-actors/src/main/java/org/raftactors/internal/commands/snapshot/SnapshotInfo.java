@@ -9,7 +9,7 @@ import org.raftactors.internal.core.log.LogPosition;
  * @param header header of the snapshot
  * @param sizeBytes of the whole file
  * @param hash of everything in it, as hexadecimal digits: what identifies it for good
- * @param hosted true if it has an {@code ExactlyOnceState}, which older releases cannot read
+ * @param hosted true if it has an {@code ExactlyOnceState}
  */
 public record SnapshotInfo(
     String name, SnapshotHeader header, long sizeBytes, String hash, boolean hosted) {

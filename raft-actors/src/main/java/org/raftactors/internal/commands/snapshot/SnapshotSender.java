@@ -38,15 +38,9 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
    * @param by the receiver's stable reference
    * @param atLeastIndex the lowest index that is of use to it
    * @param term of this leader
-   * @param readsExactlyOnceState true if the receiver has said that its release reads exactly-once
-   *     state
    */
   public record Order(
-      ReplicaId to,
-      ActorRef<RaftPartition.Command> by,
-      long atLeastIndex,
-      long term,
-      boolean readsExactlyOnceState) {}
+      ReplicaId to, ActorRef<RaftPartition.Command> by, long atLeastIndex, long term) {}
 
   private enum Granted implements RaftPartition.Command {
     INSTANCE
@@ -173,9 +167,7 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       }
       return end(false, failure == null ? "there is no snapshot to send" : failure.toString());
     }
-    if (prepared.info().hosted() && !order.readsExactlyOnceState()) {
-      return end(false, "it has not said that its release reads sessions, tickets and timers");
-    }
+
     info = prepared.info();
     outgoing = new Outgoing(prepared.info().sizeBytes());
     heardAt = nanos.getAsLong();

@@ -16,9 +16,8 @@ import org.raftactors.internal.support.codec.JacksonMessage;
  * @param kind the operation
  * @param after position of the stream; empty to ask for the end of the committed log
  * @param replyTo gets the answer
- * @param outcomes asks for {@link FollowedOutcomes}; release 0.4.0 ignores this
- * @param holdMillis duration of the hold, or 0 for that of a stream, which release 0.4.0 always
- *     uses
+ * @param outcomes asks for {@link FollowedOutcomes}
+ * @param holdMillis duration of the hold, or 0 for that of a stream
  */
 public record FollowLog(
     String reader,

@@ -125,14 +125,6 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
     return new Committed<>(token, time, commands, entry.typeNames());
   }
 
-  /**
-   * A replica of release 0.4.0 names no senders, so its messages would look like callers' commands.
-   */
-  private FollowedPage usable(FollowedPage page) {
-    boolean lacks = outcomes && page.entries().stream().anyMatch(e -> e.outcomes().isEmpty());
-    return lacks ? FollowedPage.unavailable(page.number()) : page;
-  }
-
   private final class Logic extends TimerGraphStageLogic
       implements LogCursor.Transport<ActorRef<RaftPartition.Command>> {
     // Set in preStart, since a stage has no actor system before.
@@ -168,7 +160,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       openStreams().opened(partition);
       getStageActor(
           received -> {
-            cursor.answered(usable((FollowedPage) received._2()), process.nanoTime());
+            cursor.answered((FollowedPage) received._2(), process.nanoTime());
             step();
             return BoxedUnit.UNIT;
           });

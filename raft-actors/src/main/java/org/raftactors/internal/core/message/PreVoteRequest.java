@@ -10,7 +10,7 @@ import org.raftactors.internal.core.log.LogPosition;
  * @param term the term that the sender would start, one above its own
  * @param last the end of the sender's log
  * @param ledTerm the latest term that the sender has led since it started, so that its log has all
- *     that was committed up to that term; 0 if there is none, and from releases up to 0.2.0
+ *     that was committed up to that term; 0 if there is none
  * @param cautious true if the sender may lack the end of its log, and needs to see the receiver's
  */
 public record PreVoteRequest(long term, LogPosition last, long ledTerm, boolean cautious)

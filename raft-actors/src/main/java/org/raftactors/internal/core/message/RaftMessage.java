@@ -25,8 +25,8 @@ package org.raftactors.internal.core.message;
  * </ol>
  *
  * <p>A node that does not know the message drops it. The node logs an error only if the message
- * arrived by remoting. Release 0.1.0 also closes the link, so {@code Peers.canRead} must keep the
- * message from replicas that report no peer level.
+ * arrived by remoting. If the sender depends on the message, it must first ask {@code Peers.reads}
+ * for a new peer level.
  */
 public sealed interface RaftMessage
     permits PreVoteRequest,

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Digests of what the commands have written, for the replicas to compare. The core never sees this
- * message. Since release 0.3.0.
+ * message.
  *
  * @param term of the sender
  * @param kind the purpose of the message

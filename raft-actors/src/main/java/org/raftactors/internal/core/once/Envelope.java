@@ -9,8 +9,8 @@ import org.raftactors.internal.core.once.ExactlyOnceEntry.SetTimer;
 import org.raftactors.internal.core.post.Packet;
 
 /**
- * Version 2 of an exactly-once entry, which replicas read from release 0.3.0 on. It begins with the
- * version and a kind (bytes), and has one of two forms.
+ * Version 2 of an exactly-once entry. It begins with the version and a kind (bytes), and has one of
+ * two forms.
  *
  * <p>An <b>owned</b> entry continues with the digest of the request's key (two longs), called its
  * owner, and an entry of version 1. Two keys can have the same position, and the owner tells their
@@ -19,7 +19,7 @@ import org.raftactors.internal.core.post.Packet;
  * <p>A <b>quiet</b> entry continues with a duration (long). Its leader has measured that much time
  * without any entry, so the gap before it counts in full up to that duration.
  *
- * <p>Version 3 needs format level 5. Its <b>renewing</b> entry is laid out like an owned entry, and
+ * <p>Version 3 has two more forms. Its <b>renewing</b> entry is laid out like an owned entry, and
  * holds a request with an id whose time to live begins anew if the id is known. Its <b>relayed</b>
  * entry continues with a {@link Packet} of messages between keys, and an entry of version 1 with
  * their commands. Version 4 puts a {@linkplain Recorded record} before an entry of any earlier
@@ -110,17 +110,12 @@ public record Envelope(ExactlyOnceEntry entry, Id owner, long quietMillis, boole
   }
 
   /**
-   * {@return true if only replicas from release 0.3.0 on can read the entry}
+   * {@return true if the entry has version 2}
    *
    * @param payload the encoded entry
    */
   public static boolean isVersion2(Payload payload) {
     return payload.length() > 0 && payload.bytes()[payload.offset()] == VERSION;
-  }
-
-  /** {@return true if the entry has version 2 or a later version} */
-  public static boolean isEnvelope(Payload payload) {
-    return payload.length() > 0 && payload.bytes()[payload.offset()] >= VERSION;
   }
 
   static Envelope read(ByteBuffer in) {

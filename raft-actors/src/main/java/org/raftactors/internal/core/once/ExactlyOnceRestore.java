@@ -28,7 +28,6 @@ public final class ExactlyOnceRestore {
   private Ranges skipped = Ranges.EMPTY;
   private @Nullable TableState state;
   private @Nullable LaneState lane;
-  private boolean hasRefusal;
 
   /**
    * Begins a table.
@@ -91,12 +90,7 @@ public final class ExactlyOnceRestore {
   public ExactlyOnceTable finish() {
     keepNewestResults();
     memory.hold(heldBytes);
-    ExactlyOnceTable table =
-        new ExactlyOnceTable(partition, keptResultBytes, state, new Skipped(skipped));
-    if (hasRefusal) {
-      table.noteRefusal();
-    }
-    return table;
+    return new ExactlyOnceTable(partition, keptResultBytes, state, new Skipped(skipped));
   }
 
   private void read(RowKind kind, ByteBuffer in) {
@@ -167,9 +161,7 @@ public final class ExactlyOnceRestore {
   }
 
   private Outcome outcome(ByteBuffer in) {
-    Outcome outcome = Outcome.decode(tail(in));
-    hasRefusal |= outcome.isRefusal();
-    return outcome;
+    return Outcome.decode(tail(in));
   }
 
   private static Deferred deferred(Id owner, ByteBuffer in) {

@@ -69,9 +69,6 @@ public final class ExactlyOnceTable {
   private final long partition;
   private final long keptResultBytes;
   private Skipped skipped;
-  private boolean sawVersion2;
-  private boolean sawRefusal;
-  private boolean reliesOnRecords;
 
   /** Null while there is no lane, id, ticket or timer. */
   private @Nullable TableState state;
@@ -133,7 +130,7 @@ public final class ExactlyOnceTable {
     if (read == null) {
       return Outcome.of(Kind.MALFORMED);
     }
-    sawVersion2 |= Envelope.isEnvelope(entry.payload());
+
     ExactlyOnceEntry hosted = read.entry();
     if (hosted instanceof Plain) {
       Outcome outcome =
@@ -141,7 +138,6 @@ public final class ExactlyOnceTable {
               ? Outcome.of(Kind.ABSENT)
               : new Step<>(entry, 0, read, idSlot, machine).apply();
       if (outcome.isRefusal()) {
-        noteRefusal();
         skip(entry);
       }
       return outcome;
@@ -152,7 +148,7 @@ public final class ExactlyOnceTable {
     Step<X> step = new Step<>(entry, used.clock(), read, idSlot, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
-    sawRefusal |= outcome.isRefusal();
+
     if (step.wasSkipped()) {
       skip(entry);
     }
@@ -160,19 +156,13 @@ public final class ExactlyOnceTable {
   }
 
   /**
-   * Stops listing the skipped entries whose records show that they had no effect, so that the table
-   * does not grow with failed and repeated requests. Release 0.5.0 goes by the list alone, so it
-   * must never read a later image. No decision depends on the list, and replicas may differ in it.
+   * Notes that the commands of the present entry had no effect, so that readers leave them out. An
+   * entry whose record shows that is not listed, so the table does not grow with failed and
+   * repeated requests. No decision depends on the list, and replicas may differ in it.
    */
-  public void relyOnRecords() {
-    reliesOnRecords = true;
-  }
-
-  /** Notes that the commands of the present entry had no effect, so that readers leave them out. */
   public void skip(LogEntry entry) {
     long index = entry.index();
-    if (skipped.indexes().highest() != index
-        && !(reliesOnRecords && Recorded.showsNoEffect(entry))) {
+    if (skipped.indexes().highest() != index && !Recorded.showsNoEffect(entry)) {
       skipped = new Skipped(skipped.indexes().plus(index, index));
     }
   }
@@ -198,11 +188,6 @@ public final class ExactlyOnceTable {
   /** Begins the forecast for entries that follow at once, and all have the given time. */
   public Forecast forecast(long millis) {
     return new Forecast(state != null ? state : new TableState(partition, 0, millis), millis);
-  }
-
-  /** Notes that the state machine has refused an entry, which release 0.2.0 would apply. */
-  public void noteRefusal() {
-    sawRefusal = true;
   }
 
   /**
@@ -339,13 +324,6 @@ public final class ExactlyOnceTable {
    */
   public boolean knows(Envelope request) {
     return state != null && state.knows(request.entry(), request.owner());
-  }
-
-  /** {@return true if this table or its log holds something that release 0.2.0 cannot read} */
-  public boolean needsThirdRelease() {
-    return sawVersion2
-        || sawRefusal
-        || (state != null && (state.ids.hadOwner() || state.timers.pending.hadOwner()));
   }
 
   /**

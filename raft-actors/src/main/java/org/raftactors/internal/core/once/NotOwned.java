@@ -7,10 +7,7 @@ import java.util.HexFormat;
  * partition does not own. The key is named by its position, because keys are application data.
  *
  * <p>The exactly-once state records it as the outcome {@code ROLLED_BACK} with a result of 16
- * bytes, which releases 0.1.0 and 0.2.0 cannot read. A refusal cannot wait for a format level,
- * because it is the state machine's decision. Only a state machine that was built for release 0.3.0
- * or later can refuse a command. After a refusal, the cluster raises its format level to 4, which
- * keeps the earlier releases out.
+ * bytes.
  *
  * @param partition the partition that has refused
  * @param position the position of the key

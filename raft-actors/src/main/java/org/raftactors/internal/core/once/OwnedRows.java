@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * only if two keys of the application have the same position.
  *
  * <p>{@link Envelope#NO_OWNER} matches every owner, in a row and in a search. So a retry finds its
- * first attempt, whichever of the two was sent in the format of release 0.2.0.
+ * first attempt, whichever of the two names no owner.
  *
  * @param <R> the rows
  */
@@ -38,15 +38,9 @@ final class OwnedRows<R extends OwnedRows.Row> {
   private final Map<Key, R> single = new HashMap<>();
   private final Map<Key, NavigableMap<Id, R>> shared = new HashMap<>();
   private int size;
-  private boolean hadOwner;
 
   int size() {
     return size;
-  }
-
-  /** Tells whether a row with an owner was ever added. */
-  boolean hadOwner() {
-    return hadOwner;
   }
 
   @Nullable R find(Key key, Id owner) {
@@ -87,7 +81,6 @@ final class OwnedRows<R extends OwnedRows.Row> {
       throw new IllegalArgumentException(row.key() + " is there twice");
     }
     size++;
-    hadOwner |= !row.owner().equals(Envelope.NO_OWNER);
   }
 
   /** Removes a row that is here. */

@@ -53,10 +53,6 @@ final class Receipts {
     return byKey.size();
   }
 
-  boolean hadOwner() {
-    return byKey.hadOwner();
-  }
-
   /** Returns the time until the next outcome may expire, {@link Long#MAX_VALUE} without one. */
   long leftMillis(long clock) {
     return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.element().queuedFor - clock;

@@ -30,10 +30,6 @@ final class Schedule {
     return bytes;
   }
 
-  boolean hadOwner() {
-    return byKey.hadOwner();
-  }
-
   @Nullable Deferred get(Key key) {
     return find(key, Envelope.NO_OWNER);
   }

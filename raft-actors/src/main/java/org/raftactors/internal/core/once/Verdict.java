@@ -134,7 +134,7 @@ public sealed interface Verdict {
 
     /**
      * The text of a foreign key whose refusal is not kept. The position follows as a decimal
-     * number. In the field for the reason, it would make release 0.5.0 use up the request's id or
+     * number. In the field for the reason, it would use up the request's id or
      * ticket.
      */
     private static final String FOREIGN_KEY = "key-not-owned:";

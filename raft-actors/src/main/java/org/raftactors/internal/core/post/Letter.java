@@ -44,7 +44,7 @@ public record Letter(
     ABSENT,
     /**
      * The letter is no mark. It ends a step of forgetting, and its {@code previous} names the
-     * uneven cluster that has proposed the step. Needs format level 8.
+     * uneven cluster that has proposed the step.
      */
     PROPOSER
   }

@@ -27,7 +27,7 @@ public record Packet(Kind kind, List<Letter> letters) {
     RESUME,
     /**
      * Has two letters for each pair. Replaces the targets' marks by the second letters, if all of
-     * them match the first letters. More than one pair needs format level 8.
+     * them match the first letters.
      */
     RESET,
     /** Asks for the last letter that each sender has sent, after the given pair if there is one. */
@@ -44,7 +44,7 @@ public record Packet(Kind kind, List<Letter> letters) {
     STALLS,
     /** Answers a query. */
     ANSWER,
-    /** Holds back the letters that each pair sends from now on. Needs format level 6. */
+    /** Holds back the letters that each pair sends from now on. */
     HOLD,
     /**
      * Asks for a page of the key {@code from}, whose token is {@code to}. In each letter of the
@@ -53,32 +53,32 @@ public record Packet(Kind kind, List<Letter> letters) {
      * token. On the last page, its {@code from} is "marks" if the key has marks.
      */
     ROWS,
-    /** Lets each key send its due scheduled commands to itself. Needs format level 6. */
+    /** Lets each key send its due scheduled commands to itself. */
     DUE,
-    /** Asks for a {@code RowPage}. Release 0.5.0 cannot read this query. */
+    /** Asks for a {@code RowPage}. */
     ROW_PAGE,
-    /** Changes the {@code Suspension} of each key. Needs format level 7. */
+    /** Changes the {@code Suspension} of each key. */
     SUSPEND,
     /** Asks for the {@code Suspension} of a key. The answer has no letter if there is none. */
     SUSPENSION,
-    /** Retires each mark that its target still has unchanged. Needs format level 7. */
+    /** Retires each mark that its target still has unchanged. */
     RETIRE,
-    /** Deletes each mark at its sender, unless the pair is in use. Needs format level 7. */
+    /** Deletes each mark at its sender, unless the pair is in use. */
     FORGET,
-    /** Makes each unchanged mark alone, or deletes it if it is alone. Needs format level 7. */
+    /** Makes each unchanged mark alone, or deletes it if it is alone. */
     FADE,
     /**
      * Asks the sender of each pair for its mark. If the query's letter is live, the mark has a body
-     * of one byte if the sender has rows. Needs format level 7.
+     * of one byte if the sender has rows.
      */
     LAST_SENT,
-    /** Holds pairs that their senders may have forgotten. Needs format level 8. */
+    /** Holds pairs that their senders may have forgotten. */
     HOLD_FORGOTTEN,
-    /** Ends each call that is still pending with its {@code CallOutcome}. Needs format level 8. */
+    /** Ends each call that is still pending with its {@code CallOutcome}. */
     OUTCOME,
     /**
      * Asks for a {@code CallPage}. A letter without a body asks only for the call {@code to} of the
-     * key {@code from}. Release 0.7.0 cannot read this query.
+     * key {@code from}.
      */
     CALLS;
 

@@ -13,8 +13,7 @@ import org.raftactors.internal.core.step.StepBound;
  * The hash of a key is its position in a key space of one partition.
  *
  * <p>Its bytes are the prefix of a {@link Packet}, the byte 127, the three numbers (long), the flag
- * (byte), and both lists, each as its size (int) and its hashes (long). Releases up to 0.6.0 reject
- * it as an unreadable query.
+ * (byte), and both lists, each as its size (int) and its hashes (long).
  *
  * @param watch the id from the first answer; 0 opens a new watch
  * @param number grows with each request of the watch

@@ -30,10 +30,10 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
  * Carries the requests of a node's clients to other nodes, and their answers back, over {@link
  * ClientLink}s instead of remoting. One for an actor system; thread-safe. Nothing is durable.
  *
- * <p>A node learns from the hellos of another node that it takes such links. Releases up to 0.3.0
- * make no {@link Offer}, and a process without replicas gets no hellos, so they use only remoting.
- * A frame names the same actor path as remoting would, and so the same cluster and node. With TLS,
- * the certificates at both ends must also name the nodes of the hellos.
+ * <p>A node learns from the hellos of another node that it takes such links. A process without
+ * replicas gets no hellos, and thus no {@link Offer}, so it uses only remoting. A frame names the
+ * same actor path as remoting would, and so the same cluster and node. With TLS, the certificates
+ * at both ends must also name the nodes of the hellos.
  *
  * <p>Arriving frames are decoded on the threads of the links. Commands and results stay bytes
  * there, and go on to a mailbox or an {@code Inbox}, so no code of the application runs on these

@@ -33,10 +33,10 @@ final class InboundLink implements SocketReader, Channel {
 
   private static final byte PONG = 0;
 
-  /** Answers a ping, and asks the sender to close the link. Releases up to 0.3.0 ignore that. */
+  /** Answers a ping, and asks the sender to close the link. */
   static final byte PONG_OUTDATED = 1;
 
-  /** Says that bytes arrive, although no ping does. Releases up to 0.7.0 take it for a pong. */
+  /** Says that bytes arrive, although no ping does. */
   static final byte STILL_READING = 2;
 
   private final Wire wire;

@@ -19,8 +19,8 @@ import org.raftactors.internal.support.requests.ProposeBatch;
  * replica checks each batch when it takes the batch from its mailbox, so no queue comes after the
  * check. Nobody waits for the answer to a dropped batch.
  *
- * <p>The mark and the lane are bits of the batch's id, which releases up to 0.3.0 only echo. Other
- * programs choose their ids freely, so only batches that name {@link #REPLIES} are checked.
+ * <p>The mark and the lane are bits of the batch's id. Other programs choose their ids freely, so
+ * only batches that name {@link #REPLIES} are checked.
  *
  * <p>One for an actor system, so that fences outlast the restart or sleep of a replica.
  * Thread-safe. Nothing is durable, and only the latest {@link #MAX_FENCES} lanes are remembered.

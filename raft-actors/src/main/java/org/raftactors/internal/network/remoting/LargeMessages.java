@@ -348,7 +348,7 @@ public final class LargeMessages implements Extension {
                   } else {
                     log.warn(
                         "an answer of {} bytes exceeds a frame of remoting, and {} takes no parts:"
-                            + " it runs an older release, or neither a node nor a replica",
+                            + " it runs neither a node nor a replica",
                         bytes,
                         to.path().address());
                     to.tell(tooLarge);

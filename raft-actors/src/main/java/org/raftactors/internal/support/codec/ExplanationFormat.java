@@ -10,8 +10,7 @@ import org.raftactors.Rejection;
 
 /**
  * The causes and details of the rejections in an answer. They form a trailer after the answer's
- * checksum, where releases 0.1.0 and 0.2.0 stop reading. An answer whose rejections all have the
- * general cause of their reason has no trailer.
+ * checksum. An answer whose rejections all have the general cause of their reason has no trailer.
  *
  * <p>Layout: version; number of explanations; for each its code, whether a retry can help, and its
  * detail; for each result of the answer one byte, which is the number of its explanation from 1 on,
@@ -89,8 +88,8 @@ final class ExplanationFormat {
    * Reads the trailer, if there is one, and returns the results with their explanations.
    *
    * <p>The outcomes have a checksum of their own, and are certain without their causes. So a
-   * trailer that is damaged or of a later version is left out, as older releases leave it out.
-   * Refusing the answer would turn a rejection into an unknown outcome.
+   * trailer that is damaged or of a later version is left out. Refusing the answer would turn a
+   * rejection into an unknown outcome.
    */
   static List<ProposalResult<byte[]>> read(List<ProposalResult<byte[]>> results, ByteReader in) {
     if (in.remaining() == 0) {

@@ -21,12 +21,12 @@ import org.raftactors.internal.core.write.Written;
  * <p>The first versions name the members at the base as voters and learners. The next ones have a
  * whole configuration there; the event has flags (byte, 1 = ended, 2 = exactly-once base) behind
  * its version, and the state ends with the configurations above the base (int count; index and
- * configuration each). They are written only if a first version could not say it, so that an
- * earlier release can still start. The state of a log that has had exactly-once entries has version
- * 4, and ends with the indexes of the first and the last one.
+ * configuration each). They are written only if a first version could not say it. The state of a
+ * log that has had exactly-once entries has version 4, and ends with the indexes of the first and
+ * the last one.
  *
  * <p>Version 3 of the event is version 2 with a {@link WriteMark} (three longs) after the commit
- * hint. Version 5 of the state is version 4 with such a mark at its end. Both need format level 5.
+ * hint. Version 5 of the state is version 4 with such a mark at its end.
  */
 final class JournalFormat {
 

@@ -10,7 +10,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.message.HeartbeatAck;
 import org.raftactors.internal.core.message.RaftMessage;
 import org.raftactors.internal.core.message.VoteResponse;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.util.Hashes;
 
 /**
@@ -26,8 +26,8 @@ import org.raftactors.internal.support.util.Hashes;
  * @param link address at which the sender's actor system takes links; null on frequent messages,
  *     and if it takes none
  * @param message content of the envelope
- * @param level of formats that the sender's release can read, on answers to heartbeats and vote
- *     requests: 0 as the first release, which does not say it. See {@link Feature#peerLevel}
+ * @param level the {@linkplain FormatLevel peer level} of the sender, on answers to heartbeats and
+ *     vote requests; otherwise 0
  */
 public record PeerMessage(
     long group,

@@ -96,7 +96,7 @@ final class RequestFormat {
     }
   }
 
-  /** Traces follow the commands, where earlier releases do not look. */
+  /** Traces follow the commands, with a checksum of their own. */
   private static void putTraces(TracedPayloads commands, ByteWriter out) {
     out.putByte(TRACES);
     out.putInt(TracedPayloads.bytesOfTraces(commands) / TracedPayloads.BYTES_OF_TRACE);

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
@@ -34,9 +33,6 @@ final class ResultFormat {
   private static final String UNKNOWN = "unknown outcome";
   private static final String BATCH = "results of a batch";
   private static final int HEADER_HINT = 96;
-
-  /** The pause that releases 0.1.0 and 0.2.0 name if, and only if, a query has thrown. */
-  private static final Duration AFTER_FAILED_QUERY = Duration.ofDays(1);
 
   private static final byte IS_COMMITTED = 1;
   private static final byte IS_REJECTED = 2;
@@ -191,12 +187,7 @@ final class ResultFormat {
   }
 
   static ReadResult.Rejected<?> readReadRejected(byte[] bytes) {
-    Rejection read = readProposalRejected(bytes);
-    RejectCause failed = RejectCause.QUERY_FAILED;
-    return read.retryAfter().equals(AFTER_FAILED_QUERY)
-            && read.cause().equals(RejectCause.UNAVAILABLE)
-        ? ReadResult.Rejected.of(failed, failed.description(), read.leader(), read.retryAfter())
-        : read.asReadResult();
+    return readProposalRejected(bytes).asReadResult();
   }
 
   private static ProposalResult.Rejected<byte[]> getRejection(ByteReader in) {

@@ -5,8 +5,7 @@ import java.util.List;
 import org.raftactors.PartitionStatus;
 
 /**
- * Derives the {@link FailureCode} of a status that comes without one. Nodes of 0.4.0 and earlier
- * send no codes, so these are the phrases of those releases. A new code needs no phrase.
+ * Derives the {@link FailureCode} of a status that comes without one.
  *
  * <p>The four public prefixes are part of the protocol, and must not be reworded: the answer to a
  * {@code Describe} is a bare status, whose released record has no place for a code.

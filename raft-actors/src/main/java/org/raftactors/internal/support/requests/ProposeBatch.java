@@ -60,8 +60,7 @@ public record ProposeBatch(
   }
 
   /**
-   * Binds the request to one key range of the partition. Replicas of the first release cannot read
-   * such a request.
+   * Binds the request to one key range of the partition.
    *
    * @param routedBy the generation of that range
    * @param answerTo gets the usual answers, or one {@link org.raftactors.WrongGeneration} instead

@@ -9,10 +9,7 @@ import org.raftactors.internal.support.tracing.TracedPayloads;
 
 /**
  * Asks a partition to replicate and apply exactly-once entries: the requests of sessions, request
- * ids, tickets and timers. Each becomes an entry of its own, in the order of the list. A replica
- * takes them only if {@code raft-actors.partition.hosted-entries} or its {@link
- * org.raftactors.internal.actor.lookup.ReplicaLookup} admits them. Replicas of the first release
- * cannot read this message.
+ * ids, tickets and timers. Each becomes an entry of its own, in the order of the list.
  *
  * <p>The answers come in one or more {@link ExactlyOnceResult}s, together exactly one for each
  * request.
@@ -56,8 +53,7 @@ public record ProposeExactlyOnce(
   }
 
   /**
-   * Binds the request to one key range of the partition. Replicas of the first release cannot read
-   * such a request.
+   * Binds the request to one key range of the partition.
    *
    * @param routedBy the generation of that range
    * @param answerTo gets the usual answers, or one {@link org.raftactors.WrongGeneration} instead

@@ -5,7 +5,7 @@ import org.raftactors.internal.core.sleep.WakeCause;
 
 /**
  * Wakes a replica, and gets no answer. Nodes send it; applications have no need to. It goes to
- * another node only if the replica there has said that it sleeps: older releases cannot read it.
+ * another node only if the replica there has said that it sleeps.
  *
  * @param cause the reason
  */

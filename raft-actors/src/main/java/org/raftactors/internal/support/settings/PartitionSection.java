@@ -57,7 +57,6 @@ public final class PartitionSection {
             in.size("log-kept-for-followers-bytes", 1),
             in.size("log-kept-for-readers-bytes", 1)),
         in.number("log-readers"),
-        in.flag("hosted-entries"),
         in.size("kept-results-bytes", 0));
   }
 

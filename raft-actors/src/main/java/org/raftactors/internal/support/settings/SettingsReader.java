@@ -47,8 +47,8 @@ public final class SettingsReader {
   }
 
   /**
-   * Returns a reader that refuses a value with a {@link ConfigException}, which the extensions that
-   * replicas share have thrown since release 0.1.0.
+   * Returns a reader that refuses a value with a {@link ConfigException}, for the extensions that
+   * replicas share.
    */
   public static SettingsReader ofExtension(Config root, String section) {
     return new SettingsReader(root, section, true);

@@ -125,7 +125,6 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
         conditions.settings(
             load.largestCommand() + (hosted ? ExactlyOnceClient.OVERHEAD_BYTES : 0)),
         "raft-actors.partition {",
-        "hosted-entries = " + (hosted || maySend),
         maySend ? "max-entry-bytes = " + (load.largestCommand() + 2 * Letter.MAX_WEIGHT) : "",
         "lease-reads = " + plan.uses(Feature.LEASE_READS),
         random.nextInt(4) == 0 ? "kept-results-bytes = 300" : "",

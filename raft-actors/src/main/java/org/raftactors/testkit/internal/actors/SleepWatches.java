@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.core.sleep.Asleep;
 import org.raftactors.internal.core.sleep.SleepWatch;
 import org.raftactors.internal.core.sleep.WakeCause;
@@ -59,7 +60,7 @@ final class SleepWatches {
     return watches[(int) replica.value() - 1];
   }
 
-  private final class Watch implements SleepWatch, ReplicaLookup {
+  private final class Watch implements SleepWatch, ReplicaLookup, ReplicaNode {
     private final Node<?, ?, ?, ?> node;
     private final List<Long> absent = new ArrayList<>();
     private List<Watch> agreedWith = List.of();
@@ -70,18 +71,14 @@ final class SleepWatches {
       this.node = node;
     }
 
-    /**
-     * As in a cluster of this release. Otherwise the leader would wake every few seconds to let ids
-     * expire.
-     */
-    @Override
-    public boolean admitsThirdReleaseEntries() {
-      return true;
-    }
-
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
       return Optional.empty();
+    }
+
+    @Override
+    public ReplicaNode node() {
+      return this;
     }
 
     @Override

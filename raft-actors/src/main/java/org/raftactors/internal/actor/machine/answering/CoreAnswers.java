@@ -41,7 +41,7 @@ public final class CoreAnswers {
 
   /**
    * The pause of an {@code UNAVAILABLE} that no retry can end. It exceeds every deadline of a
-   * client, so programs and older nodes that know only the reason do not retry either.
+   * client, so programs that know only the reason do not retry either.
    */
   public static final Duration NEVER_AGAIN = Duration.ofDays(1);
 

@@ -11,9 +11,7 @@ import org.raftactors.Codecs;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
-import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.HostAnswers;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.answering.WaitingCommand;
@@ -24,14 +22,12 @@ import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.IdGrowth;
 import org.raftactors.internal.commands.post.IdLifetime;
-import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.NotOwned;
 import org.raftactors.internal.core.once.ResultMemory;
 import org.raftactors.internal.support.codec.ValueCheck;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.memory.TableBudget;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.FailureCode;
@@ -70,17 +66,13 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   public final RandomGenerator secureRandom;
   private final IdGrowth idGrowth;
   private final Tracing tracing;
-  private final Tenancy tenancy;
-  private final ReplicaLookup lookup;
+
   private final ResultMemory memory;
   private final TableBudget.Share rows;
   private final boolean records;
   private ExactlyOnceState state;
   private Traces traces = Traces.NONE;
   private boolean changed = true;
-  private boolean lookupTold;
-  private boolean lookupToldOfFormat;
-  private boolean lookupToldOfRecords;
 
   public ExactlyOnceApplier(
       RecoveredStateMachine<C, ?, R> start,
@@ -92,15 +84,15 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
         start.blueprint().spec().partition(),
         start.tenancy()::post,
         start.tenancy()::recorder,
-        start.blueprint().environment().lookup()::initialRange);
+        start.blueprint().node()::initialRange);
     this.calls = calls;
     this.answers = answers;
     this.progress = progress;
-    this.lookup = start.blueprint().environment().lookup();
+
     this.label = start.blueprint().label();
     this.tracing = Tracing.get(system);
     this.idGrowth = IdLifetime.get(system).growth();
-    this.tenancy = start.tenancy();
+
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated, tracing);
@@ -119,11 +111,6 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
     return idGrowth;
   }
 
-  /** Tells whether the cluster has the format level of a feature. */
-  public boolean allows(Feature feature) {
-    return lookup.allows(feature);
-  }
-
   /** Begins the span of a command, as {@link Tracing#apply} does. */
   public Tracing.Span span(Traces ofRequest, int place, C command, boolean isDeferred) {
     return tracing.apply(ofRequest.at(place), command, partition, isDeferred);
@@ -132,13 +119,6 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   /** Traces the bare commands of the next entry. Only its leader has a waiter, and so a span. */
   public void continueTracesOf(@Nullable Object waiter) {
     traces = WaitingCommand.tracesOf(waiter);
-  }
-
-  /** Tells whether all replicas can read a trace. In a group, a call or a trace has shown that. */
-  public boolean mayStoreTraces(Post post) {
-    return lookup.node().isPresent()
-        ? lookup.allows(Feature.TRACES)
-        : tenancy.peersReadTraces() || post.calls().mayExist();
   }
 
   public void stop() {
@@ -186,17 +166,6 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
       changed = present.usage().bytes() > 0 || present.idRowsMillis() >= 0;
       rows.hold(present.usage());
       progress.hosted(present);
-      if (state.isUsed() && lookup.allows(Feature.UNLISTED_FAILURES)) {
-        state.relyOnRecords();
-      }
-      if (!lookupTold && state.isUsed()) {
-        lookupTold = true;
-        lookup.holdsExactlyOnceState();
-      }
-      if (!lookupToldOfFormat && state.needsThirdRelease()) {
-        lookupToldOfFormat = true;
-        lookup.holdsThirdReleaseState();
-      }
     }
   }
 
@@ -297,10 +266,7 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   @Override
   void recorded(LogEntry entry, boolean isVoid) {
     progress.returned();
-    if (!lookupToldOfRecords) {
-      lookupToldOfRecords = true;
-      lookup.needs(Feature.RECORDING);
-    }
+
     if (isVoid) {
       alarms.voided();
       repeated.error(

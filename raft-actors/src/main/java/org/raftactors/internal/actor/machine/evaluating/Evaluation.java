@@ -49,7 +49,6 @@ import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.PayloadLimit;
 import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.tracing.Tracing;
 
@@ -219,7 +218,6 @@ public final class Evaluation<C, R> {
     return packet != null
         && packet.kind().forgets()
         && request.read.entry() instanceof ExactlyOnceEntry.Plain
-        && applier.allows(Feature.IDLE_PAIRS)
         && post.admits(context, packet)
         && post.hasMarksOf(packet);
   }
@@ -361,7 +359,7 @@ public final class Evaluation<C, R> {
       throw e;
     }
     span.end(null);
-    boolean passesOn = span.trace() != null && recorder.records() && applier.mayStoreTraces(post);
+    boolean passesOn = span.trace() != null && recorder.records();
     return new Verdict.Run(result, changes.endCommand(passesOn ? span.trace() : null));
   }
 

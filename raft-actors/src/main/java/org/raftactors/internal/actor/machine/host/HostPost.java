@@ -34,7 +34,6 @@ import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.Outcome;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.LastingProblems;
 import org.raftactors.internal.support.monitoring.Monitor;
@@ -223,12 +222,12 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
     List<Letter> due = searched.findDue(now, Posts.get(actor.getSystem()).held);
     Posts.get(actor.getSystem()).noteOverdue(this, searched.overdue());
     if (!due.isEmpty()) {
-      long position = blueprint.environment().lookup().keySpace().position(due.get(0).from());
+      long position = blueprint.node().keySpace().position(due.get(0).from());
       entries.add(new ExactlyOnceEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
     }
     Suspension next = suspensions.next();
     if (next != null && next.untilMillis() <= now) {
-      long position = blueprint.environment().lookup().keySpace().position(next.key());
+      long position = blueprint.node().keySpace().position(next.key());
       entries.add(new ExactlyOnceEntry.Plain(position, next.request(Suspension.Stage.EXPIRED, 0)));
     }
     return Math.min(searched.nextMillis(), suspensions.nextMillis());
@@ -314,11 +313,6 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
   }
 
   @Override
-  public boolean allows(Feature feature) {
-    return blueprint.environment().lookup().allows(feature);
-  }
-
-  @Override
   public void fellBehind(Duration lasted) {
     LastingProblems.Problem problem =
         LastingProblems.Problem.of(
@@ -352,7 +346,7 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
 
   @Override
   public void stalled(Letter letter, String reason) {
-    KeySpace keys = blueprint.environment().lookup().keySpace();
+    KeySpace keys = blueprint.node().keySpace();
     LOG.about(reason)
         .error(
             "{} holds back message {} from the key at position {} to the key at position {}, and"
@@ -393,7 +387,7 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
 
   @Override
   public KeyRange rangeOf(String key) {
-    return new KeyRange(blueprint.environment().lookup().keySpace(), 0, -1);
+    return new KeyRange(blueprint.node().keySpace(), 0, -1);
   }
 
   @Override

@@ -4,7 +4,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.StateMachine;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.apply.ExactlyOnceState;
@@ -38,12 +38,12 @@ final class MachineFacts {
   }
 
   KeyRange rangeOf(ExactlyOnceState hosted) {
-    ReplicaLookup lookup = blueprint.environment().lookup();
+    ReplicaNode node = blueprint.node();
     return hosted
         .range()
         .map(KeyRange::of)
-        .or(lookup::initialRange)
-        .orElseGet(() -> new KeyRange(lookup.keySpace(), 0, -1));
+        .or(node::initialRange)
+        .orElseGet(() -> new KeyRange(node.keySpace(), 0, -1));
   }
 
   void batchEnded(StateMachine<?, ?, ?> machine, long bytes) {

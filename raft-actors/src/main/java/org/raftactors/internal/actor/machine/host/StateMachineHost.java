@@ -187,8 +187,7 @@ public final class StateMachineHost<C, Q, R> {
             blueprint.spec(), start.origin(), blueprint.environment().clock()::wallClockMillis);
     boolean mayRefuseKeys =
         start.traits().rebuildable()
-            && (start.hosted().range().isPresent()
-                || blueprint.environment().lookup().initialRange().isPresent());
+            && (start.hosted().range().isPresent() || blueprint.node().initialRange().isPresent());
     this.keys = new ChangedKeys<>(blueprint.codecs(), mayRefuseKeys);
     this.calls = new CommandCalls<>(blueprint, progress, keys, actor.getSystem());
     this.hosted = new ExactlyOnceApplier<>(start, calls, answers, progress, actor.getSystem());
@@ -346,7 +345,7 @@ public final class StateMachineHost<C, Q, R> {
     return new EntryContext(
         blueprint.spec().partition(),
         source.fence().generation(),
-        keys.watching(hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
+        keys.watching(hosted.state().ownedKeys(blueprint.node()::initialRange)),
         first,
         produced);
   }

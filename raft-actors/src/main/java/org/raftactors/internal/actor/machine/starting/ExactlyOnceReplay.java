@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.LogDamaged;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.SeedHeader;
@@ -114,7 +113,7 @@ public final class ExactlyOnceReplay<C, Q, R> {
     long goal = own.position().index();
     boolean emptyAtBase =
         !durable.mayHaveExactlyOnceState(durable.base())
-            && !mayHaveBegunWithExactlyOnceState(own, withinLog)
+            && !mayHaveBegunWithExactlyOnceState(own.blueprint())
             && durable.base().configuration().fence().equals(Fence.INITIAL);
     long base = durable.base().position().index();
     if (durable.lastExactlyOnceIndex() == 0
@@ -145,20 +144,11 @@ public final class ExactlyOnceReplay<C, Q, R> {
         : null;
   }
 
-  /**
-   * The journal knows nothing of the snapshot that a founder was given before its first start.
-   * Without a node, no setting tells of the request ids that recording has stored.
-   */
-  private static boolean mayHaveBegunWithExactlyOnceState(
-      RecoveredStateMachine<?, ?, ?> own, List<SnapshotInfo> snapshots) {
-    ReplicaBlueprint<?, ?, ?> blueprint = own.blueprint();
-    ReplicaLookup lookup = blueprint.environment().lookup();
-    boolean mayHaveRecorded = own.records() || snapshots.stream().anyMatch(SnapshotInfo::hosted);
+  /** The journal knows nothing of the snapshot that a founder was given before its first start. */
+  private static boolean mayHaveBegunWithExactlyOnceState(ReplicaBlueprint<?, ?, ?> blueprint) {
     return blueprint.spec().founding()
         && blueprint.spec().beginning().index() > 0
-        && (blueprint.settings().hostedEntries()
-            || lookup.beganWithExactlyOnceState()
-            || (lookup.node().isEmpty() && mayHaveRecorded));
+        && blueprint.node().beganWithExactlyOnceState();
   }
 
   /** Completes with the outcome once its exactly-once state is as far as its state machine. */

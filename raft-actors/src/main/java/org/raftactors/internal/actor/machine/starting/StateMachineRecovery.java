@@ -115,7 +115,7 @@ public final class StateMachineRecovery<C, Q, R> {
     this.blueprint = incarnation.blueprint();
     this.tenancy = incarnation.tenancy();
     this.start = incarnation.start();
-    this.mayStart = blueprint.environment().lookup().machineMayStart().toCompletableFuture();
+    this.mayStart = blueprint.node().machineMayStart().toCompletableFuture();
     this.self = context.getSelf();
     this.reminder =
         tenancy.waitsFor() == null

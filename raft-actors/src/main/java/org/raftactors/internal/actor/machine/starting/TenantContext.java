@@ -4,14 +4,12 @@ import java.util.Optional;
 import org.raftactors.Codec;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.ResultStore;
 import org.raftactors.internal.support.codec.bounded.KeyedCodec;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.util.KeySpace;
 
 /** The context that the factory gets from one incarnation of a replica. */
@@ -42,12 +40,6 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   }
 
   @Override
-  public boolean allowsCalls() {
-    ReplicaLookup lookup = blueprint.environment().lookup();
-    return lookup.node().isPresent() ? lookup.allows(Feature.CALLS) : tenancy.peersReadCalls();
-  }
-
-  @Override
   public void attach(Post post, Recorder recorder) {
     if (isForOwnInstance) {
       tenancy.attach(post, recorder);
@@ -61,7 +53,7 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
 
   @Override
   public KeySpace keySpace() {
-    return blueprint.environment().lookup().keySpace();
+    return blueprint.node().keySpace();
   }
 
   @Override

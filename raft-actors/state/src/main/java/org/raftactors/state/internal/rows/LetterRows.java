@@ -21,11 +21,9 @@ import org.raftactors.state.internal.storage.Reader;
  * </pre>
  *
  * <p>A waiting letter with a trace has its number negated in the value, and its trace before its
- * command. That needs format level 8.
+ * command.
  *
- * <p>Sending cannot wait for a format level, because it is the state machine's decision. The first
- * letter keeps release 0.3.0 from joining and raises the level to 5, and no letter is delivered
- * before that. The bounds on letters and their hashes decide how commands are applied, so they must
+ * <p>The bounds on letters and their hashes decide how commands are applied, so they must
  * never change.
  */
 record LetterRows(Call call) {

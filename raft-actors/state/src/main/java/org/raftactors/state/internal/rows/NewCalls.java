@@ -69,9 +69,7 @@ final class NewCalls {
         deadline == null
             ? null
             : new ScheduledRows(call, key).encode(deadline.time(), deadline.command());
-    if (!call.post.calls().mayExist() && !call.post.host().allowsCalls()) {
-      throw call.fail(Declined.callBelowLevel());
-    } else if (hasCaller && call.post.calls().countOf(kind.name()) >= MOST_PENDING.get()) {
+    if (hasCaller && call.post.calls().countOf(kind.name()) >= MOST_PENDING.get()) {
       throw call.fail(new Declined(RejectCause.CALL_BACKLOG_FULL));
     }
     random = random == null ? context.random() : random;

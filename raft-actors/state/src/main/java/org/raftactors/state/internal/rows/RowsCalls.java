@@ -75,7 +75,7 @@ final class RowsCalls implements StoredCalls {
     }
   }
 
-  /** Keeps release 0.6.0 from the state, as a call does. It would misread a traced letter. */
+  /** Gives the state the version of its format that has traced letters, as a call does. */
   void markNewFormat() {
     var unused = counter(); // A counter that is made later would look for calls.
     markUsed.run();

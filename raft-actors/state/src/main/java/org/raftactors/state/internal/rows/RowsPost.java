@@ -609,11 +609,6 @@ final class RowsPost implements Post {
   }
 
   @Override
-  public boolean hasRows(String key) {
-    return reads.read(call -> new LetterRows(call).hasAny(Section.ROWS, key));
-  }
-
-  @Override
   public Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight) {
     return reads.read(
         call -> {
