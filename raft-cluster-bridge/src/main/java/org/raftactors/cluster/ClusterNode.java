@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param port the port of its remoting
  * @param state its relation to the cluster
  * @param mayLead false during maintenance: it gives away leadership of its partitions
- * @param level the newest formats of data that its release knows, 0 for those of the first release
+ * @param level the newest formats of data that its release knows
  * @param replaces the node whose place it has taken, if any
  * @param replicas number of partitions that have, or are to have, a replica on it
  * @param silence time since its last sign of life, zero if there was one a moment ago

@@ -40,7 +40,6 @@ import org.raftactors.cluster.internal.runtime.state.MapListeners;
 import org.raftactors.cluster.internal.runtime.state.NodeRoutes;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -483,14 +482,15 @@ public final class ClusterPartitions {
     return ChangeOutcomes.of(
         changes.get(),
         started ->
-            (on
-                    ? started.change(reports.placement()::balance, within)
-                    : started.raise(Feature.RESHAPING.level(), PartitionRequest.FEATURES, within))
-                .thenCompose(
-                    first ->
-                        first instanceof SystemAnswer.Done
-                            ? started.change(setting, within)
-                            : CompletableFuture.completedStage(first)));
+            on
+                ? started
+                    .change(reports.placement()::balance, within)
+                    .thenCompose(
+                        first ->
+                            first instanceof SystemAnswer.Done
+                                ? started.change(setting, within)
+                                : CompletableFuture.completedStage(first))
+                : started.change(setting, within));
   }
 
   /**

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
@@ -22,7 +20,6 @@ import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.internal.client.RequestLimits;
 import org.raftactors.cluster.internal.client.ResultDecoding;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.internal.core.once.Body;
@@ -36,7 +33,6 @@ import org.raftactors.internal.core.once.ResultList;
 import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
@@ -58,7 +54,6 @@ final class ExactlyOnceRequests<C, R> {
   private final ClientEngine engine;
   private final Tracing tracing;
   private final ClientHost host;
-  private final ExactlyOnceGate gate;
 
   /** Stamps the tickets of all clients in the process. */
   private final HybridClock clock;
@@ -82,15 +77,14 @@ final class ExactlyOnceRequests<C, R> {
     this.tracing = Tracing.get(engine.system());
     this.host = host;
     this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
-    this.gate = host.gates().forSessions();
     this.codecs = codecs;
     this.check = check;
 
     this.typeOf = command -> "";
     this.scope = ExactlyOnceScope.BY_KEY;
-    this.withTickets = engine.sender(gate, false);
-    this.withIds = engine.sender(host.gates().forOwners(), false);
-    this.inOrder = engine.sender(gate, true);
+    this.withTickets = engine.sender(false);
+    this.withIds = engine.sender(false);
+    this.inOrder = engine.sender(true);
   }
 
   private ExactlyOnceRequests(
@@ -100,7 +94,6 @@ final class ExactlyOnceRequests<C, R> {
     this.tracing = other.tracing;
     this.host = other.host;
     this.clock = other.clock;
-    this.gate = other.gate;
     this.codecs = other.codecs;
     this.check = other.check;
 
@@ -142,7 +135,7 @@ final class ExactlyOnceRequests<C, R> {
   }
 
   ExactlyOnceSender newSession() {
-    return engine.sender(gate, true);
+    return engine.sender(true);
   }
 
   CompletionStage<ProposalResult<R>> propose(
@@ -200,10 +193,6 @@ final class ExactlyOnceRequests<C, R> {
 
   /** Lets the time to live of an id begin anew. That applies nothing, and needs no room. */
   CompletionStage<ProposalResult<Done>> renew(String key, RequestId id, Duration within) {
-    if (!mayRenew()) {
-      return CompletableFuture.completedFuture(
-          ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, within));
-    }
     return once(key, Body.NONE, id, within, end -> outcome(end, answer -> Done.getInstance()));
   }
 
@@ -212,10 +201,6 @@ final class ExactlyOnceRequests<C, R> {
    * result is {@code DONE} if the partition has it with this fingerprint.
    */
   CompletionStage<ProposalResult<Outcome.Kind>> hold(String key, RequestId id, Duration within) {
-    if (id.fingerprint(false) != Fingerprints.RESERVED && !mayRenew()) {
-      return CompletableFuture.completedFuture(
-          ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, Duration.ZERO));
-    }
     return once(
         key,
         Body.NONE,
@@ -225,15 +210,6 @@ final class ExactlyOnceRequests<C, R> {
             end instanceof ExactlyOnceEnd.Answered answer
                 ? new ProposalResult.Committed<>(answer.outcome().kind(), answer.token())
                 : outcome(end, answer -> answer.outcome().kind()));
-  }
-
-  /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
-  private boolean mayRenew() {
-    if (host.routes().allowsRenewals()) {
-      return true;
-    }
-    host.gates().askForLevel(Feature.ID_RENEWAL.level());
-    return false;
   }
 
   @SuppressWarnings("NullAway") // RaftFlow documents the result null.
@@ -371,10 +347,6 @@ final class ExactlyOnceRequests<C, R> {
 
   private <T> CompletionStage<T> once(
       String key, Body body, RequestId id, Duration within, Function<ExactlyOnceEnd, T> decoder) {
-    // Below this level the gate asks, unless it rejects the request. A remote gate then stops.
-    if (host.map().allows(Feature.KEY_OWNERS)) {
-      var unused = mayRenew();
-    }
     long keep = keepMillis(within);
     long fingerprint = id.boundTo(body).fingerprint(body.list());
     return send(
@@ -483,10 +455,9 @@ final class ExactlyOnceRequests<C, R> {
       };
     } else if (end instanceof ExactlyOnceEnd.Unanswered unanswered) {
       return ResultDecoding.withoutResult(unanswered.result());
-    } else if (end instanceof ExactlyOnceEnd.Apart apart) {
-      throw new KeysApartException(apart.first(), apart.other());
     }
-    throw new UpgradeRequiredException(((ExactlyOnceEnd.NotAllowed) end).text());
+    var apart = (ExactlyOnceEnd.Apart) end;
+    throw new KeysApartException(apart.first(), apart.other());
   }
 
   private R result(ExactlyOnceEnd.Answered answer) {

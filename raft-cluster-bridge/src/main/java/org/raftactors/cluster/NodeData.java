@@ -20,6 +20,7 @@ import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.InitialKeys;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
+import org.raftactors.cluster.internal.map.system.OldLevels;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.core.membership.ReplicaId;
@@ -27,7 +28,6 @@ import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.internal.offline.inspect.Finding;
 import org.raftactors.internal.offline.inspect.UnreadableDataException;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -175,7 +175,7 @@ public final class NodeData implements AutoCloseable {
     KeySpace keys = new KeySpace(files.record().partitions());
     long position = keys.position(key);
     int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
-    Optional<ClusterMap> map = Feature.RESHAPING.isIn(level) ? files.map() : Optional.empty();
+    Optional<ClusterMap> map = level >= OldLevels.RESHAPING ? files.map() : Optional.empty();
     return map.map(known -> known.partitions().at(position).id())
         .orElseGet(() -> keys.initialPartition(position));
   }
@@ -226,7 +226,7 @@ public final class NodeData implements AutoCloseable {
     if (range.isEmpty()) {
       int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
       range =
-          !Feature.NAMED_APPLICATIONS.isIn(level) // without named applications, no map is needed
+          level < OldLevels.NAMED_APPLICATIONS // without named applications, no map is needed
               ? InitialKeys.of(files.record().partitions(), partition)
               : files.initialRange(partition);
     }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.Gates;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.runtime.state.ApplicationCheck;
@@ -81,12 +80,6 @@ final class NodeHost implements ClientHost {
   @Override
   public IllegalArgumentException noSuchPartition(PartitionId partition) {
     return node.noSuchPartition(partition);
-  }
-
-  @Override
-  public Gates gates() {
-    var gate = node.releases().gate();
-    return new Gates(gate, gate.forOwners(), gate::askFor);
   }
 
   @Override

@@ -37,6 +37,7 @@ import org.raftactors.cluster.internal.node.NodeSetup;
 import org.raftactors.cluster.internal.node.OperatorServer;
 import org.raftactors.cluster.internal.node.Preconditions;
 import org.raftactors.cluster.internal.node.RemotingGate;
+import org.raftactors.cluster.internal.node.UpgradeWait;
 import org.raftactors.cluster.internal.operations.archive.ArchiveAgent;
 import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.internal.operations.archive.Surroundings;
@@ -129,6 +130,7 @@ final class NodeLifecycle {
   private final NodeBackups backups;
   private final ArchiveSettings archive;
   private final LeaderBalancing balancing;
+  private final UpgradeWait upgrade;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
   private final List<ApplicationServer> servers = new CopyOnWriteArrayList<>();
@@ -163,6 +165,7 @@ final class NodeLifecycle {
         new NodeBackups(system, settings, this::partitionSettings, addresses, state, this::changes);
     this.archive = ArchiveSettings.read(system.settings().config());
     this.balancing = new LeaderBalancing(process, BalanceSettings.read(system.settings().config()));
+    this.upgrade = new UpgradeWait(system, settings, addresses, state);
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
@@ -174,11 +177,7 @@ final class NodeLifecycle {
 
   TransferRequest.Means transfers() {
     return new TransferRequest.Means(
-        system,
-        state,
-        routes,
-        this::changes,
-        node -> balancing.inquire(system, state, addresses, node));
+        system, state, routes, this::changes, node -> balancing.inquire(system, addresses, node));
   }
 
   CompletionStage<Started> start(
@@ -308,6 +307,7 @@ final class NodeLifecycle {
     String path = StorageSettings.storePath(system.settings().config());
     Path directory = process.path(StorageSettings.storeDirectory(system.settings().config()));
     EmptyStart.check(settings, directory);
+    upgrade.await(directory, this::isStopping);
     // Before there is a store: a node that is refused for its backup leaves the directory empty.
     restoration =
         NodeRestoration.find(
@@ -325,6 +325,7 @@ final class NodeLifecycle {
                 OPENING_PAUSE.toMillis(),
                 StorageSettings.closeTimeout(system.settings().config()))
             .await();
+    upgrade.opened(opened.directory());
     partitionSettings =
         new RoomWait(process, this::isStopping, state::waitFor)
             .retry(
@@ -445,7 +446,7 @@ final class NodeLifecycle {
       if (stopping) {
         throw new NodeStartException("node " + settings.self() + " was stopped while it started");
       }
-      actor = system.systemActorOf(NodeActor.create(setup), Addresses.NODE, OwnActors.PROPS);
+      actor = upgrade.spawn(NodeActor.create(setup));
       system.systemActorOf(MoveController.create(settings, polls), "raft-moves", OwnActors.PROPS);
       balancing.start(system, state, addresses, opened);
       backups.lend();

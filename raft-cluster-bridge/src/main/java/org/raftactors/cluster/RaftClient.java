@@ -21,7 +21,6 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.LevelRequest;
 import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.internal.support.codec.ValueCheck;
@@ -51,13 +50,12 @@ import org.raftactors.internal.support.codec.ValueCheck;
  *
  * <p><b>Exactly once.</b> Requests of a {@linkplain #renewingSession session}, with a {@link
  * RequestId}, and for tickets and timers are sent again after an unknown outcome too, and take
- * effect once. Their stages, and those of {@link #typed} commands, fail with {@link
- * UpgradeRequiredException} while a node runs a release without them. Request ids, tickets and
- * timers move with their keys in a split or merge, and keep their remaining time. They also survive
- * the restore of a backup, which sessions do not. A partition has a limited room for them, and
- * rejects new ones as overloaded beyond that. The command's type name and a header of up to 67
- * bytes count towards {@code raft-actors.partition.max-entry-bytes}. Open tickets and pending
- * timers still take effect after that setting is lowered.
+ * effect once. Request ids, tickets and timers move with their keys in a split or merge, and keep
+ * their remaining time. They also survive the restore of a backup, which sessions do not. A
+ * partition has a limited room for them, and rejects new ones as overloaded beyond that. The
+ * command's type name and a header of up to 67 bytes count towards {@code
+ * raft-actors.partition.max-entry-bytes}. Open tickets and pending timers still take effect after
+ * that setting is lowered.
  *
  * <p><b>Commands</b> are read back before they are sent, on the calling thread: what no replica
  * could apply, is an {@link IllegalArgumentException}. So is a request under another key than
@@ -610,23 +608,6 @@ public final class RaftClient<C, Q, R> {
    */
   public Source<KeyedRow, NotUsed> rows(String prefix) {
     return new RowPages(plain.logs(true), prefix).all().map(KeyedRow::new);
-  }
-
-  /**
-   * Raises the cluster's {@linkplain RaftCluster#level() format level}, if all nodes can read it.
-   * This serves state machines that are released with this library, such as the replicated journal,
-   * before they send a new kind of command. Other applications do not need it. The level never
-   * falls, so afterwards no node can go back to a release that cannot read it.
-   *
-   * @param level the lowest level that the caller needs
-   * @param within how long to wait for the system partition: more than zero; a day at most counts
-   * @return true if the cluster has the level. False at once if a node is not known to read it, if
-   *     it is above 6 and so needs {@link RaftCluster#raiseLevel}, or if this is the client of a
-   *     {@link RaftGroup}, which has no level to raise. The stage fails with a {@link
-   *     java.util.concurrent.TimeoutException} if the time is over; the level may still rise then
-   */
-  public CompletionStage<Boolean> requestLevel(int level, Duration within) {
-    return new LevelRequest(host, system, level, checked(within)).begin();
   }
 
   /**

@@ -40,7 +40,7 @@ import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.core.post.Letter;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -410,9 +410,8 @@ public final class RaftCluster {
 
   /**
    * Tells whether every partition has a leader and a majority of voters that have caught up. While
-   * voters change, the old and the new ones each need a majority. The system partition counts, too,
-   * unless a node runs the first release, which has none. The answer reserves nothing: two callers
-   * may each be told that another node can stop.
+   * voters change, the old and the new ones each need a majority. The system partition counts, too.
+   * The answer reserves nothing: two callers may each be told that another node can stop.
    *
    * <p>A voter has caught up if it serves requests, follows the leader, and needs at most a second
    * to apply everything that was committed when the check began. It does not count if its disk is
@@ -438,8 +437,7 @@ public final class RaftCluster {
 
   /**
    * The newest formats that the cluster may write, as far as this node knows. The level never
-   * falls. Up to level 6, it rises when a change first needs it. Beyond that, it rises by {@link
-   * #raiseLevel}.
+   * falls. It rises to 8 by itself, and beyond that by {@link #raiseLevel}.
    *
    * @return the lowest {@link ClusterNode#level()} that a node must have
    */
@@ -455,13 +453,13 @@ public final class RaftCluster {
    * @return the decision; a refusal names the nodes that are not known to read the level
    */
   public CompletionStage<ClusterChange> raiseLevel(int level) {
-    if (level < 1 || level > Feature.NEWEST_LEVEL) {
+    if (level < 1 || level > FormatLevel.NEWEST) {
       return refused(
           ClusterChange.Reason.INVALID,
-          "the level is %d, but must be from 1 to %d".formatted(level, Feature.NEWEST_LEVEL));
+          "the level is %d, but must be from 1 to %d".formatted(level, FormatLevel.NEWEST));
     }
     return ChangeOutcomes.of(
-        changes.get(), started -> started.raise(level, "the new formats", ChangeOutcomes.PATIENCE));
+        changes.get(), started -> started.raise(level, ChangeOutcomes.PATIENCE));
   }
 
   /**
@@ -557,8 +555,7 @@ public final class RaftCluster {
   /**
    * Lets a node go for good: its replicas move to others, then it stops. One node leaves at a time.
    * Refused if partitions would have fewer replicas than the replication factor says, or if the
-   * node runs and no majority of the other nodes does. Also refused if the node may run release
-   * 0.1.0.
+   * node runs and no majority of the other nodes does.
    *
    * @param node any node of the cluster
    * @return the decision
@@ -571,15 +568,11 @@ public final class RaftCluster {
 
   private CompletionStage<ClusterChange> ifMayLeave(
       NodeId node, Supplier<CompletionStage<ClusterChange>> leave) {
-    Optional<String> objection = placement.objections(state.map()).toLeaving(node);
-    Optional<String> unknown =
-        state.isMapped() ? state.releases().objectionToLeave(state.map(), node) : Optional.empty();
-    return ifUpgraded(
-        () ->
-            objection
-                .map(text -> refused(ClusterChange.Reason.NEEDED, text))
-                .or(() -> unknown.map(text -> refused(ClusterChange.Reason.OLDER_RELEASE, text)))
-                .orElseGet(leave));
+    return placement
+        .objections(state.map())
+        .toLeaving(node)
+        .map(text -> refused(ClusterChange.Reason.NEEDED, text))
+        .orElseGet(leave);
   }
 
   /**
@@ -618,7 +611,7 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> drain(NodeId node) {
-    return ifUpgraded(() -> members.change(node, known -> known.leading(false), null));
+    return members.change(node, known -> known.leading(false), null);
   }
 
   /**
@@ -644,23 +637,12 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> addLearner(PartitionId partition, NodeId node) {
-    // Before the level is raised, which cannot be undone.
     if (state.isMapped() && state.map().partition(partition) == null) {
       return refused(ClusterChange.Reason.INVALID, "there is no partition " + partition);
     } else if (members.isUnknown(node)) {
       return members.noSuchNode(node);
     }
-    return change(
-            map ->
-                !map.allows(Feature.MEMBER_CHANGES)
-                    ? Optional.of(
-                        new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()))
-                    : Optional.empty())
-        .thenCompose(
-            level ->
-                level instanceof ClusterChange.Accepted
-                    ? change(map -> MemberRequests.learner(map, partition, node))
-                    : CompletableFuture.completedStage(level));
+    return change(map -> MemberRequests.learner(map, partition, node));
   }
 
   /**
@@ -682,18 +664,6 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> replicate(int factor) {
-    return ifUpgraded(() -> members.replicate(factor));
-  }
-
-  /** Nodes of the first release do not read the map, so a decision would have no effect there. */
-  private CompletionStage<ClusterChange> ifUpgraded(
-      Supplier<CompletionStage<ClusterChange>> change) {
-    List<NodeId> older = state.releases().toUpgrade(state.map());
-    return older.isEmpty()
-        ? change.get()
-        : refused(
-            ClusterChange.Reason.OLDER_RELEASE,
-            "this needs level %d on all nodes, and node %s reads up to 0: upgrade it first. Nodes to upgrade: %s"
-                .formatted(Feature.MEMBER_CHANGES.level(), older.get(0), older));
+    return members.replicate(factor);
   }
 }

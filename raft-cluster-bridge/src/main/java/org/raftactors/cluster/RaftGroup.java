@@ -16,7 +16,6 @@ import org.raftactors.cluster.internal.client.group.GroupDirectory;
 import org.raftactors.cluster.internal.client.group.GroupSize;
 import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
@@ -79,9 +78,6 @@ public final class RaftGroup<C, Q, R> {
     this.application = application;
     this.directory = shared.directory();
     this.client = new RaftClient<>(directory, shared.engine(), application);
-    if (application.factory() instanceof Recorder.Factory known && known.records()) {
-      directory.noteRecording();
-    }
   }
 
   /**

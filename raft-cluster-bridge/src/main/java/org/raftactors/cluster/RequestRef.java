@@ -100,12 +100,6 @@ final class RequestRef<C, Q, R> {
     Throwable cause = Objects.requireNonNull(Stages.cause(failure));
     if (cause instanceof RequestIdReusedException) {
       return ProposalResult.Rejected.of(RejectCause.REQUEST_ID_REUSED, Duration.ZERO);
-    } else if (cause instanceof UpgradeRequiredException) {
-      return ProposalResult.Rejected.of(
-          RejectCause.LEVEL_NOT_RAISED,
-          String.valueOf(cause.getMessage()),
-          Optional.empty(),
-          Duration.ofSeconds(1));
     }
     logUnreadable(request, cause);
     return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);

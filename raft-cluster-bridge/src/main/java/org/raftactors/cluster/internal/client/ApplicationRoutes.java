@@ -10,7 +10,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.RejectCause;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedApplication;
@@ -182,11 +181,6 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   @Override
-  public Optional<RejectCause> refusalOfParts() {
-    return cluster.refusalOfParts();
-  }
-
-  @Override
   public Optional<ActorRef<RaftPartition.Command>> replica(
       PartitionId partition, ReplicaId replica) {
     return partition.equals(PLACEHOLDER) ? Optional.empty() : cluster.replica(partition, replica);
@@ -212,13 +206,6 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   @Override
-  public Gates gates() {
-    Gates gates = process.gates();
-    return new Gates(
-        new Gate(this, gates.forSessions()), new Gate(this, gates.forOwners()), gates.levels());
-  }
-
-  @Override
   public Optional<String> restoredCluster() {
     return process.restoredCluster();
   }
@@ -231,24 +218,5 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   @Override
   public List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition) {
     return process.feeds(partition);
-  }
-
-  /** Holds requests back until the application exists, since its key space is unknown till then. */
-  private record Gate(ApplicationRoutes routes, ExactlyOnceGate level) implements ExactlyOnceGate {
-
-    @Override
-    public boolean isOpen() {
-      return routes.isStarted() && level.isOpen();
-    }
-
-    @Override
-    public boolean admitsOwners() {
-      return level.admitsOwners();
-    }
-
-    @Override
-    public Optional<String> ask() {
-      return routes.isStarted() ? level.ask() : Optional.empty();
-    }
   }
 }

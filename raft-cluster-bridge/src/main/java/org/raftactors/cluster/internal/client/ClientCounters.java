@@ -125,10 +125,8 @@ public final class ClientCounters implements Extension {
       };
     } else if (end instanceof ExactlyOnceEnd.Unanswered none) {
       return none.result();
-    } else if (end instanceof ExactlyOnceEnd.Apart) {
-      return Rejections.of(RejectCause.KEY_NOT_OWNED);
     }
-    return Rejections.of(RejectCause.LEVEL_NOT_RAISED);
+    return Rejections.of(RejectCause.KEY_NOT_OWNED);
   }
 
   /** A cause of a later release counts as the general cause of its reason. */

@@ -26,7 +26,6 @@ import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceCall;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.cluster.internal.client.plain.PendingProposal;
@@ -380,9 +379,9 @@ public final class ClientEngine {
   }
 
   /** Makes the sender of a session, or one for requests that carry their own ids. */
-  public ExactlyOnceSender sender(ExactlyOnceGate gate, boolean session) {
+  public ExactlyOnceSender sender(boolean session) {
     Duration life = exactlyOnce.sessionTimeToLive();
-    ExactlyOnceSender sender = new ExactlyOnceSender(environment, traffic, gate, session, life);
+    ExactlyOnceSender sender = new ExactlyOnceSender(environment, traffic, session, life);
     senders.add(sender); // if a close has missed it, nothing is admitted any more
     return sender;
   }
@@ -644,8 +643,6 @@ public final class ClientEngine {
               Duration.ZERO);
     } else if (tooLarge != null && bytes > environment.maxRequestBytes()) {
       refusal = Rejections.tooLarge(tooLarge, bytes + " bytes", environment.maxRequestBytes());
-    } else if (environment.large().exceedsFrame(bytes)) {
-      refusal = environment.routes().refusalOfParts().map(Rejections::of).orElse(null);
     }
     if (refusal != null) {
       log(owner, refusal);

@@ -36,9 +36,6 @@ public interface ClientHost {
   /** Returns the error for an id that no partition of {@link #map} has. */
   IllegalArgumentException noSuchPartition(PartitionId partition);
 
-  /** Returns the gates for requests that need a format level. */
-  Gates gates();
-
   /** Returns the id of the cluster if it is known to come from a restore or a recovery. */
   default Optional<String> restoredCluster() {
     return Optional.empty();

@@ -19,13 +19,11 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.backup.Restoration;
 import org.raftactors.cluster.internal.runtime.state.IgnoredNodes;
-import org.raftactors.cluster.internal.runtime.state.LevelGate;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.JoinAnswer;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.JoinRequest;
 import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Answers nodes that want to join, on any node of the cluster: by the cluster's map, which each
@@ -87,8 +85,6 @@ final class Admissions {
 
   private void admit(JoinRequest request, NodeRecord cluster) {
     String present = isPresent(request);
-    Optional<String> older =
-        setup.state().releases().gate().keepsOut(request.node(), request.level());
     ClusterKind kind = ClusterKind.from(request.kind());
     if (!kind.accepts(cluster.clusterId())) {
       keepOut(request, JoinRefusal.OTHER, kind.refusal("it asks to join", cluster.clusterId()));
@@ -100,13 +96,11 @@ final class Admissions {
           JoinRefusal.OTHER,
           "raft-actors.node.cluster-id is %s, but the nodes in raft-actors.node.initial-nodes belong to cluster %s: correct the one that is wrong"
               .formatted(request.expected().orElseThrow(), cluster.clusterId()));
-    } else if (older.isPresent()) {
-      keepOut(request, JoinRefusal.OLDER_RELEASE, older.get());
     } else if (!present.isEmpty()) {
       keepOut(request, null, present);
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(
-          setup.changes().change(map -> step(map, request), PATIENCE),
+          setup.changes().change(map -> next(map, request), PATIENCE),
           (answer, failure) -> new NodeCommand.Decided(request, cluster, answer, failure));
     }
   }
@@ -127,7 +121,7 @@ final class Admissions {
     JoinRequest request = decided.request();
     underWay.remove(request.node());
     if (decided.answer() instanceof SystemAnswer.Refused refused) {
-      keepOut(request, refusal(request, refused.reason()), textOf(refused));
+      keepOut(request, refusal(refused.reason()), refused.text());
     } else if (!reply(request, decided.cluster())) {
       Throwable failure = decided.failure();
       if (failure == null) {
@@ -153,26 +147,11 @@ final class Admissions {
     return request.host() + ":" + request.port();
   }
 
-  /** The map of a new cluster has level 0 for each node, until that has written its own into it. */
-  private String textOf(SystemAnswer.Refused refused) {
-    ClusterMap map = setup.state().map();
-    return refused.reason() == Reason.LEVEL_TOO_LOW && map.level() == 0
-        ? setup.state().releases().missingLevels(map).orElse(refused.text())
-        : refused.text();
-  }
-
   /** The reason of a refusal for good; null for one that may pass by itself. */
-  private @Nullable JoinRefusal refusal(JoinRequest request, Reason reason) {
-    ClusterMap map = setup.state().map();
+  private static @Nullable JoinRefusal refusal(Reason reason) {
     return switch (reason) {
       case BUSY, NOT_FOUNDED -> null;
-      // A node that was just upgraded has yet to write its level into the map.
-      case LEVEL_TOO_LOW ->
-          request.level() < map.level()
-                  || setup.state().releases().toUpgrade(map).stream()
-                      .anyMatch(setup.state().presence()::isPresent)
-              ? JoinRefusal.OLDER_RELEASE
-              : null;
+      case LEVEL_TOO_LOW -> JoinRefusal.OLDER_RELEASE;
       case NODE_ID_TAKEN -> JoinRefusal.NODE_ID_TAKEN;
       case STORE_KNOWN -> JoinRefusal.STORE_KNOWN;
       case UNKNOWN -> JoinRefusal.NO_SUCH_NODE;
@@ -198,13 +177,6 @@ final class Admissions {
     return true;
   }
 
-  /** A node that is down cannot write the level which a join needs, so it is written for it. */
-  private Optional<SystemCommand> step(ClusterMap map, JoinRequest request) {
-    LevelGate gate = setup.state().releases().gate();
-    return gate.introductionOfUnheard(map, Feature.MEMBER_CHANGES.level())
-        .or(() -> next(map, request));
-  }
-
   /** The next command on the way of a node into the map; empty if it is there. */
   static Optional<SystemCommand> next(ClusterMap map, JoinRequest request) {
     NodeId id = new NodeId(request.node());
@@ -214,16 +186,9 @@ final class Admissions {
     }
     MappedNode replaced =
         request.replaces().isEmpty() ? null : map.node(new NodeId(request.replaces()));
-    if (replaced != null
-        && replaced.standing() != NodeStanding.GONE
-        && (!Feature.MEMBER_CHANGES.isIn(replaced.level()) || replaced.host().isEmpty())) {
-      // It never runs again, so neither its release nor its address may hold up its replacement.
-      int level = Math.max(replaced.level(), Feature.MEMBER_CHANGES.level());
-      MappedNode completed = replaced.at(replaced.host(), replaced.port(), level).withAnyAddress();
-      return Optional.of(new SystemCommand.PutNode(map.version(), completed));
-    } else if (!map.allows(Feature.MEMBER_CHANGES)) {
-      return Optional.of(
-          new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()));
+    if (replaced != null && replaced.standing() != NodeStanding.GONE && replaced.host().isEmpty()) {
+      // It never runs again, so its missing address must not hold up its replacement.
+      return Optional.of(new SystemCommand.PutNode(map.version(), replaced.withAnyAddress()));
     }
     MappedNode node =
         new MappedNode(

@@ -15,7 +15,6 @@ import org.raftactors.cluster.internal.map.system.MappedApplication;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.state.Announcements;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.internal.support.format.Feature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,24 +54,18 @@ final class ApplicationUpkeep {
 
   /** Takes the next step towards the creation of an application, if one can be taken. */
   void create() {
-    if (creating.isDone() && state.map().version() > 0 && next(state.map()).isPresent()) {
+    if (creating.isDone() && state.map().isCurrent() && next(state.map()).isPresent()) {
       creating = setup.changes().change(this::next, PATIENCE).toCompletableFuture();
     }
   }
 
-  /** The level cannot be lowered, so it is raised only if nothing else stands in the way. */
   private Optional<SystemCommand> next(ClusterMap map) {
-    int level = Feature.NAMED_APPLICATIONS.level();
     return own().keySet().stream()
         .filter(name -> !map.partitions().applications().containsKey(name))
         .map(name -> creation(map, name))
         .filter(creation -> creation.obstacle().isEmpty())
         .findFirst()
-        .flatMap(
-            creation ->
-                map.level() < level
-                    ? state.releases().gate().next(map, level)
-                    : Optional.of(creation.command()));
+        .map(ApplicationCreation::command);
   }
 
   private ApplicationCreation creation(ClusterMap map, String name) {
@@ -105,15 +98,11 @@ final class ApplicationUpkeep {
   private String disagreement(ClusterMap map, String name) {
     MappedApplication mapped = map.partitions().applications().get(name);
     Integer count = own().get(name);
-    if (mapped == null) {
+    if (!map.isCurrent()) {
+      return "";
+    } else if (mapped == null) {
       return creation(map, name)
           .obstacle()
-          .or(
-              () ->
-                  state
-                      .releases()
-                      .gate()
-                      .refusal(map, true, Feature.NAMED_APPLICATIONS.level(), "named applications"))
           .map(obstacle -> "has not been created, because " + obstacle)
           .orElse("");
     } else if (!mapped.isWhole()) {

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,7 +36,7 @@ import org.raftactors.cluster.internal.support.settings.ClusterKind;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.cluster.internal.support.storage.PassingFailure;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
@@ -57,10 +56,6 @@ final class Entering {
 
   /** Requests to join after which each further request also has remoting connect anew. */
   private static final int RECONNECT_AFTER = 8;
-
-  /** A node of 0.4.0 names its cluster only in the text of a refusal. */
-  private static final Pattern EARLIER_NAMING =
-      Pattern.compile("belong to cluster (\\S+): correct");
 
   private final ActorContext<NodeCommand> context;
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Entering.class));
@@ -387,7 +382,7 @@ final class Entering {
             identity.store(),
             own.host(),
             own.port(),
-            Feature.NEWEST_LEVEL,
+            FormatLevel.NEWEST,
             entry.isSeeking() ? settings.join().replaces() : "",
             entry.greeting().record().map(NodeRecord::clusterId),
             Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),
@@ -412,6 +407,13 @@ final class Entering {
 
   /** The cluster has taken the node in. */
   List<BootstrapOutput> admitted(NodeCommand.JoinAnswer answer) {
+    int level = answer.whereabouts().map(Whereabouts::level).orElse(0);
+    if (level < FormatLevel.BASE) {
+      return List.of(
+          new BootstrapOutput.Refuse(
+              "the cluster of node %s has format level %s, and this release joins only at level %s. Upgrade all nodes to 0.8.0, run `raft-admin raise-level 8`, and start this node again"
+                  .formatted(answer.from(), level, FormatLevel.BASE)));
+    }
     Optional<RosterNode> wrong =
         settings.roster().nodes().stream().filter(each -> isElsewhere(each, answer)).findFirst();
     return wrong.isEmpty()
@@ -442,8 +444,7 @@ final class Entering {
   /** A contact may be a node of another cluster, whose refusal must not end the search. */
   boolean isFinalRefusal(NodeCommand.JoinAnswer answer) {
     boolean mayBeForeign = answer.reason().equals(Optional.of(JoinRefusal.OTHER.name()));
-    boolean isNotChosen = mustChoose() && EARLIER_NAMING.matcher(answer.text()).find();
-    return answer.refused() && !(mayBeForeign && (discovery.isOn() || isNotChosen));
+    return answer.refused() && !(mayBeForeign && discovery.isOn());
   }
 
   /** Returns the reason why the node will never be taken in. */
@@ -459,9 +460,8 @@ final class Entering {
 
   /** Notes why the node was not taken in yet. */
   void waitFor(NodeCommand.JoinAnswer answer) {
-    var inText = EARLIER_NAMING.matcher(answer.text()).results().map(found -> found.group(1));
     boolean hadChosen = chosen.isPresent();
-    chosen = chosen.or(() -> answer.cluster().map(NodeRecord::clusterId)).or(inText::findFirst);
+    chosen = chosen.or(() -> answer.cluster().map(NodeRecord::clusterId));
     if (!hadChosen && chosen.isPresent() && entry.isSeeking()) {
       // The choice must not delay the join by an interval.
       settings.roster().nodes().stream()

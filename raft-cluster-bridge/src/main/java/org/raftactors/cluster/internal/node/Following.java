@@ -68,7 +68,7 @@ final class Following {
     RosterNode before = known == null ? null : addresses.locate(known);
     Optional<RosterNode> place =
         hello.stores().flatMap(news -> addresses.nodeAt(from, news.address()));
-    sightings.heard(from, place, hello.moved().isPresent());
+    sightings.heard(from, place);
     if (known != null && !addresses.locate(known).equals(before)) {
       log.info("node {} is followed to its new address, {}", before, addresses.locate(known));
     }

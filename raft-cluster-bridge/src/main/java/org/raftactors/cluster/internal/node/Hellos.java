@@ -31,7 +31,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.network.clientlink.ClientLinks;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.slf4j.Logger;
 
@@ -107,7 +107,7 @@ final class Hellos {
     this.replaces = settings.join().replaces();
     this.joins = settings.join().wanted();
     this.intervalMillis = settings.helloInterval().toMillis();
-    this.foundingZone = settings.foundingZone();
+    this.foundingZone = Optional.of(settings.zone());
     this.map = state::map;
     this.newestVersion = state::newestVersion;
     this.presence = state.presence();
@@ -187,7 +187,7 @@ final class Hellos {
       turnAway(hello, own);
     } else if (Strangers.isOfOtherCluster(own, other)) {
       warn(other.from(), Strangers.meeting(own, other));
-      // A node of an earlier release would give way to a confirmed answer, even by chance.
+      // An answer is no reason for the other node to give way.
       turnAway(hello, own.unconfirmed());
     } else {
       if (own.record().isPresent() && own.record().equals(other.record())) {
@@ -228,14 +228,15 @@ final class Hellos {
                         Optional.of(stores.news(to, place, 0)),
                         Optional.empty(),
                         Optional.empty(),
-                        Feature.NEWEST_LEVEL,
+                        FormatLevel.NEWEST,
                         Optional.empty(),
                         Optional.of(Map.of()),
                         Optional.empty(),
                         Optional.empty(),
                         intervalMillis,
                         Optional.empty(),
-                        foundingZone)));
+                        foundingZone,
+                        true)));
   }
 
   /**
@@ -262,7 +263,7 @@ final class Hellos {
     return !addressOf(hello).equals(place(hello.greeting().from()));
   }
 
-  /** Address that a hello came from, as it says; earlier versions do not. */
+  /** Address that a hello came from, as it says. */
   String addressOf(Hello hello) {
     return hello.stores().map(StoreNews::address).orElse(place(hello.greeting().from()));
   }
@@ -300,7 +301,7 @@ final class Hellos {
             Optional.of(news),
             damaged(),
             Optional.of(newestVersion.getAsLong()).filter(version -> version > 0),
-            Feature.NEWEST_LEVEL,
+            FormatLevel.NEWEST,
             sleepers.numberFor(new NodeId(to)),
             Optional.of(following.moved()),
             presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),
@@ -310,7 +311,8 @@ final class Hellos {
                 presence
                     .connections()
                     .signalFor(new NodeId(to), links.offerFor(actor.path().address()))),
-            foundingZone.filter(any -> map.get().version() <= 0)));
+            foundingZone.filter(any -> map.get().version() <= 0),
+            true));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */
@@ -335,6 +337,12 @@ final class Hellos {
           from,
           "node %s speaks version %d of the node protocol, node %s only %d: it is not listened to"
               .formatted(from, hello.version(), self, NodeCommand.VERSION));
+      return false;
+    } else if (hello.level() < FormatLevel.BASE) {
+      warn(
+          from,
+          "node %s runs a release before 0.8.0, which cannot read what its cluster writes: it is not listened to until it is started with the release of the other nodes"
+              .formatted(from));
       return false;
     }
     if (!hello.to().equals(self)) {

@@ -99,11 +99,11 @@ final class Launch {
     }
     setup.addresses().belongsTo(cluster, settings.self());
     setup.addresses().openRelay(cluster, settings.self(), setup.state());
-    setup.state().releases().gate().restored(start.positions());
+    setup.state().restoredAt(start.positions());
     if (cluster.wasRecovered() || !cluster.origin().isEmpty()) {
       setup.state().markUneven();
     } else if (setup.state().wasCreated()) {
-      setup.state().founders().beganEmpty(settings.self().value(), settings.foundingZone());
+      setup.state().founders().beganEmpty(settings.self().value(), settings.zone());
     }
     if (cluster.beganEven()) {
       setup.state().markEven();

@@ -32,6 +32,7 @@ import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.status.ClusterReports;
 import org.raftactors.cluster.internal.runtime.hosting.Hosting;
 import org.raftactors.cluster.internal.runtime.hosting.Sleepers;
+import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeRefusal;
 import org.raftactors.cluster.internal.runtime.state.Presence;
@@ -174,6 +175,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.SleepCheck.class, step(upkeep.waker()::compare))
         .onMessage(NodeCommand.WakeMore.class, step(more -> upkeep.waker().pauseEnded()))
         .onMessage(NodeCommand.ReportRequest.class, step(reports::answer))
+        .onMessage(NodeCommand.Upgrading.class, step(this::vouch))
         .onMessage(NodeCommand.JoinRequest.class, this::onJoinRequest)
         .onMessage(NodeCommand.Decided.class, step(message -> admissions.decided(message)))
         .onMessage(NodeCommand.JoinAnswer.class, this::onJoinAnswer)
@@ -213,10 +215,6 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return recall(rollbackGuard.notWritten());
     }
     loaded = true;
-    found.upgraded().ifPresent(setup.state().releases()::wereHeard);
-    RecordEvent.latestRecord(events)
-        .filter(NodeRecord::wasRecovered) // Release 0.1.0 cannot open recovered data.
-        .ifPresent(cluster -> setup.state().releases().wereUpgraded(cluster.stores().keySet()));
     Behavior<NodeCommand> next = recall(rollbackGuard.loaded(found, now()));
     rollbackGuard.holdings().whereabouts().ifPresent(setup.state()::follow);
     return next == this ? execute(entering.start(events)) : next;
@@ -348,6 +346,18 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     return next;
   }
 
+  /** This node has passed the {@link UpgradeCheck}, so another one need not wait for all nodes. */
+  private void vouch(NodeCommand.Upgrading waiting) {
+    Optional<String> cluster = entry().greeting().record().map(NodeRecord::clusterId);
+    if (loaded && !waiting.passed() && cluster.equals(Optional.of(waiting.cluster()))) {
+      Addresses addresses = setup.addresses();
+      var answer =
+          new NodeCommand.Upgrading(
+              waiting.cluster(), settings.self().value(), addresses.own(), 0, true);
+      addresses.actorAt(waiting.address()).ifPresent(actor -> actor.tell(answer));
+    }
+  }
+
   private Behavior<NodeCommand> onJoinRequest(NodeCommand.JoinRequest request) {
     boolean isInDoubt = !entering.fence().isOpen() || !forgotten.isEmpty();
     if (loaded && !stopping && !isInDoubt && Admissions.isWellFormed(request)) {
@@ -442,7 +452,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return this;
     }
     rollbackGuard.follow(Whereabouts.of(map));
-    upkeep.applications().create();
+    upkeep.mapChanged();
     entry().greeting().record().ifPresent(launch::complete);
     MappedNode own = map.node(settings.self());
     boolean hasLeft =

@@ -37,7 +37,6 @@ import org.raftactors.cluster.internal.operations.backup.Restoration;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
-import org.raftactors.cluster.internal.runtime.state.Releases;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.environment.StoreCleanup;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
@@ -64,12 +63,6 @@ final class RollbackGuard {
 
   /** Remoting's longest pause is five times the first one, and a little. */
   private static final int LONGEST = 6;
-
-  /** The first pause in {@code raft-node.conf}. */
-  private static final Duration SHIPPED_PAUSE = Duration.ofMillis(250);
-
-  /** Other nodes with that file may run release 0.6.0 or earlier, where it keeps this default. */
-  private static final Duration PEKKOS_PAUSE = Duration.ofSeconds(1);
 
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
@@ -120,7 +113,7 @@ final class RollbackGuard {
   private static Duration patience(ActorSystem<?> system, Duration helloInterval) {
     Duration two = helloInterval.multipliedBy(2);
     Duration own = system.settings().config().getDuration(RECONNECTING);
-    Duration connected = (own.equals(SHIPPED_PAUSE) ? PEKKOS_PAUSE : own).multipliedBy(LONGEST);
+    Duration connected = own.multipliedBy(LONGEST);
     return two.compareTo(connected) > 0 ? two : connected;
   }
 
@@ -198,7 +191,6 @@ final class RollbackGuard {
     memory.allowForPresence(
         TimeUnit.MILLISECONDS.toNanos(hello.intervalMillis() * Presence.MISSED_HELLOS));
     List<MemoryOutput> outputs = new ArrayList<>(doubt(now));
-    memory.heardLevel(hello.greeting().from(), Releases.levelOf(hello));
     outputs.addAll(
         memory.heard(
             hello.greeting().from(), hello.greeting().store(), hello.run(), hello.stores(), now));

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -34,7 +33,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.formation.NameWatch;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.slf4j.event.Level;
@@ -70,6 +69,7 @@ final class Upkeep {
   private final Waker waker;
   private final ApplicationUpkeep applications;
   private final NetworkUpkeep network;
+  private final LevelRaise raise;
   private final ActorRef<MapCourier.Command> courier;
   private final EvenVoters evenVoters = new EvenVoters();
   private final Set<Long> damaged = new TreeSet<>();
@@ -102,7 +102,7 @@ final class Upkeep {
     this.courier =
         context.spawn(
             MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME, OwnActors.CHILD);
-    setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
+    this.raise = new LevelRaise(setup.state(), setup.changes(), this::introduction);
     context.spawn(
         NameWatch.create(() -> setup.addresses().nodes(setup.state().map())),
         "names",
@@ -117,8 +117,10 @@ final class Upkeep {
     return waker;
   }
 
-  ApplicationUpkeep applications() {
-    return applications;
+  /** The node goes by another map, which may allow the next change. */
+  void mapChanged() {
+    raise.advance();
+    applications.create();
   }
 
   /** Notes the release of a node, and who goes by the newest map. */
@@ -129,13 +131,12 @@ final class Upkeep {
     }
     MappedNode sender = setup.state().map().named(hello.greeting().from());
     if (sender != null && sender.store().equals(hello.greeting().store())) {
-      setup.state().releases().heard(sender.id(), hello);
+      setup.state().levels().heard(sender.id(), hello.level());
       setup
           .state()
           .presence()
           .announcements()
           .heard(sender.id(), hello.applications().orElse(Map.of()));
-      reportDowngrade(sender.id());
       network.blockedLinks().heard(sender.id(), hello);
       setup.state().lag().heard(sender.id(), hello.map().orElse(0L));
     }
@@ -145,25 +146,6 @@ final class Upkeep {
         && informants.size() < MOST_INFORMANTS) {
       informants.add(address);
     }
-  }
-
-  /**
-   * A node that went back to the first release cannot say so itself. With its former level in the
-   * map, the cluster could begin to write formats that it cannot read.
-   */
-  private void reportDowngrade(NodeId node) {
-    if (reporting.isDone() && downgrade(setup.state().map(), node).isPresent()) {
-      reporting =
-          setup.changes().change(map -> downgrade(map, node), PATIENCE).toCompletableFuture();
-    }
-  }
-
-  private Optional<SystemCommand> downgrade(ClusterMap map, NodeId node) {
-    return Optional.ofNullable(map.node(node))
-        .filter(known -> known.level() > 0 && setup.state().releases().isFirstRelease(node))
-        .map(
-            known ->
-                new SystemCommand.PutNode(map.version(), known.at(known.host(), known.port(), 0)));
   }
 
   /**
@@ -200,14 +182,12 @@ final class Upkeep {
   }
 
   private boolean sendsMaps(MappedNode node) {
-    return !node.id().equals(self)
-        && setup.state().presence().isPresent(node.id())
-        && setup.state().releases().reads(node, Feature.RESHAPING);
+    return !node.id().equals(self) && setup.state().presence().isPresent(node.id());
   }
 
   private void look() {
     ticks++;
-    setup.state().releases().gate().followData();
+    raise.tick();
     if (ticks % LOOK_EVERY == 0) {
       describe();
     }
@@ -219,14 +199,10 @@ final class Upkeep {
     ClusterMap map = setup.state().map();
     MappedNode own = map.node(self);
     handOver(map, setup.state().routingMap());
-    if (map.version() < 1 || own == null || ticks % PAUSE != 0) {
+    if (!map.isCurrent() || own == null || ticks % PAUSE != 0) {
       return;
     }
-    introduce(own);
-    if (own.level() > 0) {
-      setup.state().releases().roundHasPassed(map);
-    }
-    introduceSilent();
+    report(map);
     warnOfEvenVoters(map);
     keep(map);
   }
@@ -291,22 +267,13 @@ final class Upkeep {
     }
   }
 
-  /** Zone and level enter the map together, and nothing moves before all levels are there. */
-  private void introduce(MappedNode own) {
-    if (introduction(setup.state().map()).isPresent()
-        && own.store().equals(setup.store().storeId().toString())) {
+  /** Writes this node's address, zone and level into the map, and addresses that it lacks. */
+  private void report(ClusterMap present) {
+    if (introduction(present).isPresent()) {
       var unused = setup.changes().change(this::introduction, PATIENCE);
     }
-  }
-
-  private void introduceSilent() {
-    NodeState state = setup.state();
-    Function<ClusterMap, Optional<SystemCommand>> next =
-        map ->
-            missingAddress(map)
-                .or(() -> state.releases().introductionOfSilent(map, state.presence()::isPresent));
-    if (reporting.isDone() && next.apply(state.map()).isPresent()) {
-      reporting = setup.changes().change(next, PATIENCE).toCompletableFuture();
+    if (reporting.isDone() && missingAddress(present).isPresent()) {
+      reporting = setup.changes().change(this::missingAddress, PATIENCE).toCompletableFuture();
     }
   }
 
@@ -330,7 +297,8 @@ final class Upkeep {
     RosterNode address = setup.addresses().self(self);
     MappedNode known = map.node(self);
     return Optional.ofNullable(known)
-        .map(node -> node.at(address.host(), address.port(), Feature.NEWEST_LEVEL))
+        .filter(node -> node.store().equals(setup.store().storeId().toString()))
+        .map(node -> node.at(address.host(), address.port(), FormatLevel.NEWEST))
         .map(node -> node.in(setup.settings().zone()))
         .filter(node -> !node.equals(known))
         .map(node -> new SystemCommand.PutNode(map.version(), node));

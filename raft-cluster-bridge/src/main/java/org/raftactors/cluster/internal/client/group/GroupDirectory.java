@@ -21,8 +21,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.Gates;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -49,25 +47,6 @@ public final class GroupDirectory implements Routes, ClientHost {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
   private static final KeySpace KEYS = new KeySpace(1);
 
-  /** No release without sessions can run a replica of a group. */
-  private static final ExactlyOnceGate OPEN =
-      new ExactlyOnceGate() {
-        @Override
-        public boolean isOpen() {
-          return true;
-        }
-
-        @Override
-        public boolean admitsOwners() {
-          return true;
-        }
-
-        @Override
-        public Optional<String> ask() {
-          return Optional.empty();
-        }
-      };
-
   private record Listed(ActorRef<RaftPartition.Command> ref, boolean reachable) {}
 
   private final String name;
@@ -77,8 +56,6 @@ public final class GroupDirectory implements Routes, ClientHost {
   private final Duration deadline;
   private final ConnectionWatch connections;
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
-  private volatile Set<ActorRef<RaftPartition.Command>> tracing = Set.of();
-  private volatile boolean records;
 
   /** The replicas that a test has cut off. */
   private final Set<ReplicaId> cut = ConcurrentHashMap.newKeySet();
@@ -119,14 +96,9 @@ public final class GroupDirectory implements Routes, ClientHost {
     return key(Integer.toString(replicas));
   }
 
-  /** Returns the key of the replicas that know traces, which release 0.6.0 does not. */
+  /** A client of release 0.8.0 sends traces only if all replicas are listed under this key. */
   public ServiceKey<RaftPartition.Command> keyOfTraces() {
     return key("traces");
-  }
-
-  @Override
-  public boolean takesTraces() {
-    return listed.values().stream().allMatch(replica -> tracing.contains(replica.ref()));
   }
 
   private ServiceKey<RaftPartition.Command> key(String rest) {
@@ -170,7 +142,6 @@ public final class GroupDirectory implements Routes, ClientHost {
     return Behaviors.setup(
         context -> {
           ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
-          receptionist.tell(Receptionist.subscribe(keyOfTraces(), context.getSelf()));
           voters.forEach(
               id -> receptionist.tell(Receptionist.subscribe(key(id), context.getSelf())));
           otherSizes()
@@ -180,9 +151,6 @@ public final class GroupDirectory implements Routes, ClientHost {
                           Receptionist.subscribe(keyOfSize(size), context.getSelf())));
           return Behaviors.receiveMessage(
               listing -> {
-                if (listing.isForKey(keyOfTraces())) {
-                  tracing = listing.getAllServiceInstances(keyOfTraces());
-                }
                 otherSizes()
                     .filter(size -> listing.isForKey(keyOfSize(size)))
                     .forEach(size -> reportOtherSize(size, listing));
@@ -292,22 +260,6 @@ public final class GroupDirectory implements Routes, ClientHost {
     return false;
   }
 
-  /** Notes that the application records. Each release that can record also reads renewals. */
-  public void noteRecording() {
-    records = true;
-  }
-
-  @Override
-  public boolean allowsRenewals() {
-    return records;
-  }
-
-  /** A group has no format level. A replica of an earlier release rejects the request. */
-  @Override
-  public boolean allowsWatches() {
-    return true;
-  }
-
   /** The keys of a group say nothing about the traffic of a node. */
   @Override
   public boolean hasClusterKeys() {
@@ -353,11 +305,6 @@ public final class GroupDirectory implements Routes, ClientHost {
     return new IllegalArgumentException(
         "group '%s' has no partition %s: its only partition is %s"
             .formatted(name, partition, PARTITION));
-  }
-
-  @Override
-  public Gates gates() {
-    return new Gates(OPEN, OPEN, level -> false);
   }
 
   @Override

@@ -40,7 +40,7 @@ public final class GroupId {
     for (int number = 0; number < REQUESTS; number++) {
       order.add(engine.process().secureRandom().nextInt(number + 1), number);
     }
-    ExactlyOnceSender sender = engine.sender(group.gates().forOwners(), false);
+    ExactlyOnceSender sender = engine.sender(false);
     String[] indexes = new String[REQUESTS];
     CompletionStage<?> sent = completedStage(true);
     for (int number : order) {

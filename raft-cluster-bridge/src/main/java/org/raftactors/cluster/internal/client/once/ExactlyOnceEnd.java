@@ -25,13 +25,6 @@ public sealed interface ExactlyOnceEnd {
   record Unanswered(ProposalResult<byte[]> result) implements ExactlyOnceEnd {}
 
   /**
-   * The request was not sent, because a node could not read it.
-   *
-   * @param text names the node
-   */
-  record NotAllowed(String text) implements ExactlyOnceEnd {}
-
-  /**
    * The request was not applied, because its keys are in two partitions.
    *
    * @param first the owner of its first key

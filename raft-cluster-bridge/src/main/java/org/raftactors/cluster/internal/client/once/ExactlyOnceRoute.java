@@ -136,7 +136,7 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
   }
 
   private ProposeExactlyOnce message(long id, List<Payload> entries, BooleanSupplier isInTime) {
-    long fence = owner.fence(environment.routes().map());
+    long fence = owner.fence();
     return new ProposeExactlyOnce(id, entries, environment.replies().actorFor(id, isInTime), fence);
   }
 

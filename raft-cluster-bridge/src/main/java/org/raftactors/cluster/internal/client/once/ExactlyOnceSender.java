@@ -32,30 +32,29 @@ import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Brings exactly-once calls to the partitions of their keys: those of one session, or all of a
- * client that carry their own ids. Calls wait here, in their order, until the {@link
- * ExactlyOnceGate} is open. Everything is guarded by this object's lock; ends are handed out
- * without it. Nothing is durable.
+ * client that carry their own ids. Calls wait here, in their order, until the client knows its
+ * cluster. Everything is guarded by this object's lock; ends are handed out without it. Nothing is
+ * durable.
  *
  * <p>When the map has other owners, all their open requests move in one step and in their order. So
  * those for one key are always in one route.
  */
 public final class ExactlyOnceSender {
 
-  /** Time between two looks at a closed gate. */
-  private static final long GATE_INTERVAL = Duration.ofMillis(20).toNanos();
+  /** Time between two looks at a cluster that is not known yet. */
+  private static final long LOOK_INTERVAL = Duration.ofMillis(20).toNanos();
 
   private static final long LEAST_SUSPENSION_MILLIS = 5_000;
 
   private final ClientEnvironment environment;
   private final LongConsumer traffic;
-  private final ExactlyOnceGate gate;
   private final boolean session;
   private final Duration timeToLive;
   private final List<ExactlyOnceCall> held = new ArrayList<>();
   private final Map<PartitionId, ExactlyOnceRoute> routes = new HashMap<>();
   private List<Runnable> completions = new ArrayList<>();
 
-  /** Null until the gate has opened. */
+  /** Null until the cluster is known. */
   private @Nullable KeySpace keys;
 
   /** The map that all routes fit. */
@@ -68,14 +67,9 @@ public final class ExactlyOnceSender {
   private boolean closed;
 
   public ExactlyOnceSender(
-      ClientEnvironment environment,
-      LongConsumer traffic,
-      ExactlyOnceGate gate,
-      boolean session,
-      Duration timeToLive) {
+      ClientEnvironment environment, LongConsumer traffic, boolean session, Duration timeToLive) {
     this.environment = environment;
     this.traffic = traffic;
-    this.gate = gate;
     this.map = environment.routes().map();
     this.session = session;
     this.timeToLive = timeToLive;
@@ -106,22 +100,22 @@ public final class ExactlyOnceSender {
             end(call, new ExactlyOnceEnd.Unanswered(Rejections.NODE_STOPPED));
           } else if (closed) {
             end(call, new ExactlyOnceEnd.Unanswered(Rejections.of(RejectCause.SESSION_CLOSED)));
-          } else if (keys != null && held.isEmpty() && gate.isOpen()) {
+          } else if (keys != null && held.isEmpty() && environment.routes().isStarted()) {
             route(call, keys);
           } else {
             held.add(call);
             if (held.size() == 1) {
-              passGate();
+              sendHeld();
             }
           }
         })
         .run();
   }
 
-  private void passGate() {
+  private void sendHeld() {
     if (stopped) {
       return;
-    } else if (gate.isOpen()) {
+    } else if (environment.routes().isStarted()) {
       KeySpace known = new KeySpace(environment.routes().map().initialPartitions());
       keys = known;
       followMap();
@@ -129,16 +123,12 @@ public final class ExactlyOnceSender {
       held.clear();
       return;
     }
-    gate.ask().ifPresent(text -> endHeld(call -> true, new ExactlyOnceEnd.NotAllowed(text)));
     long now = environment.now();
     endHeld(
         call -> call.deadline <= now,
-        new ExactlyOnceEnd.Unanswered(
-            environment.routes().isStarted()
-                ? Rejections.LEVEL_NOT_RAISED
-                : Rejections.of(environment.routes().whyNotStarted())));
+        new ExactlyOnceEnd.Unanswered(Rejections.of(environment.routes().whyNotStarted())));
     if (!held.isEmpty()) {
-      var unused = environment.schedule(GATE_INTERVAL, () -> step(this::passGate));
+      var unused = environment.schedule(LOOK_INTERVAL, () -> step(this::sendHeld));
     }
   }
 
@@ -154,11 +144,9 @@ public final class ExactlyOnceSender {
       traffic.accept(entry.position());
     }
     // The owner must not make a request too large whose first attempt may have been applied.
-    boolean owned =
-        gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
+    boolean owned = Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
     Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
-    boolean renews =
-        entry instanceof ExactlyOnceEntry.Once && environment.routes().allowsRenewals();
+    boolean renews = entry instanceof ExactlyOnceEntry.Once;
     route(Request.of(call, entry, owner, renews), known, now);
   }
 

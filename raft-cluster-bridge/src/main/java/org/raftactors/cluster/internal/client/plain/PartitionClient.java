@@ -283,7 +283,7 @@ final class PartitionClient {
     @Override
     public void send(ProposalBatch batch) {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
-      long fence = owner.fence(environment.routes().map());
+      long fence = owner.fence();
       boolean isAlone = unsettled++ == 0;
       if (isAlone) {
         way = replica == null ? null : replica.path().address();

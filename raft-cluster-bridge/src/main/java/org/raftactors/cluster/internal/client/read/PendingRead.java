@@ -16,7 +16,6 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
-import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.internal.client.plain.Routing;
 import org.raftactors.cluster.internal.client.routing.Addressed;
@@ -276,7 +275,7 @@ public final class PendingRead extends Addressed {
 
     @Override
     public RaftPartition.Command message(ActorRef<Object> replyTo) {
-      long fence = on.owner().fence(environment.routes().map());
+      long fence = on.owner().fence();
       return new Read(query, level, true, replyTo, fence);
     }
 
@@ -293,7 +292,7 @@ public final class PendingRead extends Addressed {
 
     @Override
     public Runnable answered(Object reply, boolean isLate) {
-      ReadResult<byte[]> result = checked(outcome(reply));
+      ReadResult<byte[]> result = outcome(reply);
       if (replica.path().address().hasLocalScope()) {
         client.own().replied(on.owner().id(), askedAt, result instanceof ReadResult.Answered);
       }
@@ -343,21 +342,6 @@ public final class PendingRead extends Addressed {
     return Rejections.isForOldMap(reply)
         ? Rejections.RESHAPING.asReadResult()
         : (ReadResult<byte[]>) reply;
-  }
-
-  /** A replica of a release without such reads answers whatever the token says. */
-  private ReadResult<byte[]> checked(ReadResult<byte[]> result) {
-    boolean tooOld =
-        result instanceof ReadResult.Answered<byte[]> answered
-            && level instanceof ReadLevel.Stale stale
-            && stale.token().filter(wanted -> isBefore(answered.token(), wanted)).isPresent();
-    return tooOld ? ReadResult.Rejected.of(RejectCause.TOKEN_UNSUPPORTED, Duration.ZERO) : result;
-  }
-
-  private static boolean isBefore(Token one, Token other) {
-    return one.partition().equals(other.partition())
-        && one.generation() == other.generation()
-        && one.index() < other.index();
   }
 
   private Runnable rejected(Course on, ReadResult.Rejected<byte[]> rejected) {

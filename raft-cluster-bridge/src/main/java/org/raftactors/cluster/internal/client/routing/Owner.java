@@ -10,7 +10,6 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.membership.Fence;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * A partition in one generation, and so with one range. All that is sent to it is fenced by that
@@ -40,14 +39,9 @@ public record Owner(PartitionId id, long generation, Optional<PositionRange> ran
         && map.initialPartitions() == keySpace;
   }
 
-  /**
-   * The generation to name in a request. None is named while a node may be unable to read it; a
-   * partition takes that for its first one.
-   */
-  public long fence(ClusterMap map) {
-    return generation > 1 || (map.allows(Feature.RESHAPING) && !id.equals(ClusterMap.SYSTEM))
-        ? generation
-        : Fence.UNFENCED;
+  /** The generation to name in a request. The system partition never changes its keys. */
+  public long fence() {
+    return id.equals(ClusterMap.SYSTEM) ? Fence.UNFENCED : generation;
   }
 
   /** Returns a replica; null if it does not run, or if the map has another owner by now. */

@@ -14,7 +14,6 @@ public final class Rejections {
 
   public static final Rejected<byte[]> NO_ANSWER = of(RejectCause.NO_ANSWER);
   public static final Rejected<byte[]> NODE_STOPPED = of(RejectCause.NODE_STOPPED);
-  public static final Rejected<byte[]> LEVEL_NOT_RAISED = of(RejectCause.LEVEL_NOT_RAISED);
   public static final Rejected<byte[]> RESHAPING = of(RejectCause.RESHAPING);
   private static final Rejected<byte[]> PARTITION_REMOVED = of(RejectCause.PARTITION_REMOVED);
 

@@ -10,7 +10,6 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.network.remoting.RequestRelay;
-import org.raftactors.internal.support.format.Feature;
 
 /** Ways to the replicas of partitions, as of now. Used by many threads. */
 public interface Routes {
@@ -57,28 +56,8 @@ public interface Routes {
     return true;
   }
 
-  /** Tells whether a replica may be asked to watch keys. */
-  default boolean allowsWatches() {
-    return map().allows(Feature.WATCHES);
-  }
-
-  /** Tells whether all replicas can read the renewal of a request id. */
-  default boolean allowsRenewals() {
-    return map().allows(Feature.ID_RENEWAL);
-  }
-
   /** Tells whether this node holds a replica of a partition. */
   boolean isHere(MappedPartition partition);
-
-  /** Tells whether all replicas know the traces of requests. */
-  default boolean takesTraces() {
-    return map().allows(Feature.TRACES);
-  }
-
-  /** The cause for which no request may exceed a frame of remoting: 0.1.0 takes no parts. */
-  default Optional<RejectCause> refusalOfParts() {
-    return Optional.empty();
-  }
 
   /** A replica; empty if it is one of this node that does not run (yet, or any more). */
   Optional<ActorRef<RaftPartition.Command>> replica(PartitionId partition, ReplicaId replica);

@@ -76,7 +76,7 @@ public final class WriteWay {
     boolean fits =
         bytes <= TracedPayloads.BYTES_OF_TRACE
             || !environment.large().exceedsFrame(bytesOf(commands) + bytes);
-    return bytes > 0 && fits && environment.routes().takesTraces() ? traced : commands;
+    return bytes > 0 && fits ? traced : commands;
   }
 
   /** Chooses the way for a message with these commands, and for those that follow it. */

@@ -99,7 +99,6 @@ final class Watcher {
     this.client = client;
     this.patience = Math.max(LEAST_PATIENCE, environment.settings().readAttemptTimeout().toNanos());
     this.lostAt = environment.now();
-    this.isBlind = !environment.routes().allowsWatches();
   }
 
   /** Tells whether no replica reports changes for the time being, so that the reads must poll. */
@@ -191,11 +190,7 @@ final class Watcher {
   private void open() {
     Routes routes = environment.routes();
     MappedPartition partition = routes.map().partition(owner.id());
-    if (isClosed
-        || place != null
-        || partition == null
-        || environment.now() < openAt
-        || !routes.allowsWatches()) {
+    if (isClosed || place != null || partition == null || environment.now() < openAt) {
       return;
     }
     ReplicaId id = choose(partition);
@@ -241,7 +236,7 @@ final class Watcher {
   /** The receiver gets null if no answer comes. */
   private void ask(Place at, WatchRequest request, Consumer<@Nullable Object> receiver) {
     Payload query = Payload.of(request.encode());
-    long fence = owner.fence(environment.routes().map());
+    long fence = owner.fence();
     DirectAsk.<RaftPartition.Command, Object>ask(
         at.replica(),
         at.replica()::tell,
@@ -282,7 +277,7 @@ final class Watcher {
         || (reply instanceof Rejection rejection && rejection.reason() == RejectReason.OVERLOADED);
   }
 
-  /** A replica of an earlier release cannot read the request, which counts as a refusal. */
+  /** An answer that cannot be read counts as a refusal. */
   private static @Nullable WatchAnswer answerIn(@Nullable Object reply) {
     if (reply instanceof ReadResult.Answered<?> answered) {
       try {

@@ -14,7 +14,6 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Decides whether the partitions of a named application can be created, and where. Their number can
@@ -61,13 +60,12 @@ public record ApplicationCreation(
           "its partitions are to have %d voters, and only %d nodes can take one"
               .formatted(wanted, voters));
     }
-    ClusterMap raised = map.withLevel(Math.max(map.level(), Feature.NAMED_APPLICATIONS.level()));
-    return SystemMachine.answer(raised, command) instanceof SystemAnswer.Refused refused
+    return SystemMachine.answer(map, command) instanceof SystemAnswer.Refused refused
         ? Optional.of("the cluster refuses it (" + refused.text() + ")")
         : Optional.empty();
   }
 
-  /** Returns the one command that creates all partitions. It needs the level of release 0.3.0. */
+  /** Returns the one command that creates all partitions. */
   public SystemCommand.Create command() {
     List<SystemCommand.NewPartition> partitions = new ArrayList<>();
     for (List<SystemCommand.NewReplica> founders : Planner.founders(map, sight, count, 0)) {

@@ -52,8 +52,6 @@ public sealed interface Intent {
     NO_ROOM,
     /** The partition cannot change its members. */
     NO_MAJORITY,
-    /** A node runs a release that cannot take part. */
-    OLDER_RELEASE,
     /** No boundary would divide the load. */
     HOT_KEY,
     /** The state machine cannot split or merge. */

@@ -16,12 +16,10 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.settings.MoveLimits;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Decides on the next change of the {@link ClusterMap}: which node is taken in or let go, and which
@@ -260,27 +258,7 @@ public final class Planner {
             new SystemPlacement(map, sight, nodes)::intents,
             repairs::intents,
             () -> new Rebalancing(map, sight, limits, nodes, repairs.whole()).intents())
-        .flatMap(Supplier::get)
-        .map(planner::afterItsLevel);
-  }
-
-  /** Members in the log of a partition cannot be read by the first release. */
-  private Intent afterItsLevel(Intent intent) {
-    if (!map.allows(Feature.MEMBER_CHANGES)
-        && intent instanceof Intent.Step step
-        && step.command() instanceof SystemCommand.Assign assign) {
-      SystemCommand raise =
-          new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level());
-      return SystemMachine.decide(map, raise).answer() instanceof SystemAnswer.Refused refused
-          ? new Intent.Wait(
-              assign.partition(),
-              "is to change its members",
-              step.reason(),
-              Intent.Obstacle.OLDER_RELEASE,
-              refused.text())
-          : new Intent.Step(raise, "the members of " + assign.partition() + " are to change");
-    }
-    return intent;
+        .flatMap(Supplier::get);
   }
 
   private Stream<Intent> nodes(Sight sight) {

@@ -16,11 +16,8 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
-import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.support.settings.AutoReshapeSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.StateSize;
 
 /**
@@ -252,7 +249,6 @@ public final class ReshapeAdvisor {
               .isPresent();
     }
 
-    /** The level rises last, when nothing else stands in the way: it never falls again. */
     private Intent begin(Due due, SystemCommand command) {
       for (MappedPartition partition : due.partitions()) {
         Optional<Intent> wait = hindrance(due, partition);
@@ -262,13 +258,8 @@ public final class ReshapeAdvisor {
       }
       if (!map.plans().isEmpty()) {
         return due.waits(Obstacle.TURN, map.plans().get(0).title() + " is open");
-      } else if (map.allows(Feature.RESHAPING)) {
-        return new Intent.Step(command, due.reason());
       }
-      SystemCommand raise = new SystemCommand.RaiseLevel(map.version(), Feature.RESHAPING.level());
-      return SystemMachine.answer(map, raise) instanceof SystemAnswer.Refused refused
-          ? due.waits(Obstacle.OLDER_RELEASE, refused.text())
-          : new Intent.Step(raise, due.partitions().get(0).id() + " " + due.wish());
+      return new Intent.Step(command, due.reason());
     }
 
     private Optional<Intent> hindrance(Due due, MappedPartition partition) {

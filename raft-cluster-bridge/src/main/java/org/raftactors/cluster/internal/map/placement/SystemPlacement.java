@@ -18,7 +18,6 @@ import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Plans the replicas of the system partition: one on each node, of which up to five vote.
@@ -206,17 +205,13 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
 
   /**
    * A learner in an emptier zone becomes a voter, and then a voter of the fullest zone a learner.
-   * The first change of members raises the level for good. So it is made for the sake of zones only
-   * if the loss of one zone would leave the system partition without a majority.
    */
   private Optional<Intent> spread(List<NodeId> voters, Optional<NodeId> next, int wanted) {
     NodeId crowded =
         Collections.max(voters, Comparator.comparingInt(node -> nodes.neighbours(node, voters)));
     int neighbours = nodes.neighbours(crowded, voters);
-    boolean dependsOnOneZone = voters.size() == wanted && 2 * (neighbours + 1) > voters.size();
-    if (neighbours == 0
-        || (!map.allows(Feature.MEMBER_CHANGES) && !dependsOnOneZone)
-        || !nodes.nodes().containsAll(voters)) {
+
+    if (neighbours == 0 || !nodes.nodes().containsAll(voters)) {
       return Optional.empty();
     }
     String reason =

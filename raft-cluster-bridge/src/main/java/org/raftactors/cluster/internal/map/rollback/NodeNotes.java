@@ -1,9 +1,7 @@
 package org.raftactors.cluster.internal.map.rollback;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 
 /**
@@ -19,8 +17,6 @@ import org.raftactors.cluster.internal.map.system.Whereabouts;
  * @param laterBegun replicas that have begun here, but for those of the first partitions that the
  *     node's cluster began with
  * @param whereabouts the newest known nodes of the cluster, if its map was ever changed
- * @param upgraded the format level of each node whose last hello came from a release after 0.1.0.
- *     Releases before 0.5.0 ignore and drop this field
  */
 public record NodeNotes(
     int version,
@@ -30,8 +26,7 @@ public record NodeNotes(
     List<Long> notBegun,
     String forgotten,
     Optional<List<StoredReplica>> laterBegun,
-    Optional<Whereabouts> whereabouts,
-    Optional<Map<String, Integer>> upgraded) {
+    Optional<Whereabouts> whereabouts) {
 
   /** The version that this program writes, and the only one that it reads. */
   public static final int VERSION = 1;
@@ -39,21 +34,12 @@ public record NodeNotes(
   /** Of a store that has none yet: a new one, or one of an earlier version. */
   public static final NodeNotes NONE =
       new NodeNotes(
-          VERSION,
-          List.of(),
-          List.of(),
-          false,
-          List.of(),
-          "",
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+          VERSION, List.of(), List.of(), false, List.of(), "", Optional.empty(), Optional.empty());
 
   /** Copies the collections. */
   public NodeNotes {
     starts = List.copyOf(starts);
     known = List.copyOf(known);
     notBegun = List.copyOf(notBegun);
-    upgraded = upgraded.map(Map::copyOf).map(TreeMap::new);
   }
 }

@@ -48,7 +48,6 @@ public final class StoreMemory {
   private final Supplier<OptionalLong> synced;
   private final RecentRuns recentRuns;
   private final Map<String, KnownMark> known = new TreeMap<>();
-  private final Map<String, Integer> upgraded = new TreeMap<>();
   private final Inquiry inquiry;
   private final TwinReports twinReports;
   private final Map<String, StoreMark> held = new HashMap<>();
@@ -106,7 +105,6 @@ public final class StoreMemory {
     holdings.load(durable);
     holdings.whereabouts().ifPresent(inquiry::among);
     durable.known().forEach(each -> known.put(each.node(), each));
-    durable.upgraded().ifPresent(upgraded::putAll);
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
   }
@@ -146,18 +144,14 @@ public final class StoreMemory {
    * @param from the node
    * @param store the id of its store
    * @param run the random number of its run
-   * @param news statement of the node about stores; empty from an earlier version
+   * @param news statement of the node about stores, without which the hello does not count
    * @param now monotonic nanoseconds
    * @return requests, to be carried out in order
    */
   public List<MemoryOutput> heard(
       String from, String store, long run, Optional<StoreNews> news, long now) {
-    if (isOver()) {
+    if (isOver() || news.isEmpty()) {
       return taken();
-    }
-    if (news.isEmpty()) {
-      inquiry.count(from); // it remembers nothing, and can commit
-      return decided(now);
     }
     StoreNews said = news.get();
     recentRuns.heard(from, new OtherRun(run, said.address()), now);
@@ -169,12 +163,6 @@ public final class StoreMemory {
       inquiry.count(from);
     }
     return decided(now);
-  }
-
-  /** Notes a node's format level, which is written at the latest with the start of that node. */
-  public void heardLevel(String from, int level) {
-    Integer before = level > 0 ? upgraded.put(from, level) : upgraded.remove(from);
-    urgent |= before != null && before > level;
   }
 
   /** Tells whether a node should get an answer at once: it, or another run of it, has to stop. */
@@ -433,8 +421,7 @@ public final class StoreMemory {
             holdings.begun().notYet(),
             forgotten,
             holdings.begun().noted(),
-            holdings.whereabouts(),
-            Optional.of(upgraded));
+            holdings.whereabouts());
     outputs.add(new MemoryOutput.Write(writing));
   }
 

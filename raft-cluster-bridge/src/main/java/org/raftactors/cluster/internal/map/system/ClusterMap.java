@@ -1,5 +1,6 @@
 package org.raftactors.cluster.internal.map.system;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,7 +15,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -26,7 +27,7 @@ import org.raftactors.internal.support.util.KeySpace;
  * @param version number of changes since the initial map
  * @param initialPartitions number of partitions that the cluster was created with, for its {@link
  *     KeySpace}
- * @param level the newest durable formats that may be written, 0 for those of the first release
+ * @param level the newest durable formats that may be written
  * @param nodes by id, those that are gone among them
  * @param system the system partition, whose replicas move like those of all others
  * @param partitions all other partitions
@@ -52,13 +53,13 @@ public record ClusterMap(
 
   /**
    * The setting whose value {@code off} stops moves for balance. It needs {@link
-   * Feature#RESHAPING}.
+   * OldLevels#RESHAPING}.
    */
   public static final String BALANCE = SettingRules.BALANCE;
 
   /**
    * The setting that names partitions which an operator has placed. It needs {@link
-   * Feature#RESHAPING}.
+   * OldLevels#RESHAPING}.
    */
   public static final String HELD = SettingRules.HELD;
 
@@ -363,8 +364,13 @@ public record ClusterMap(
     return null;
   }
 
-  /** Tells whether the cluster has the format level of a feature. */
-  public boolean allows(Feature feature) {
-    return feature.isIn(level);
+  /**
+   * Tells whether the cluster has decided on this map, and has the level that replicas write. Until
+   * then, only the raise of the level may change the map, because the rules refuse some commands at
+   * a lower level.
+   */
+  @JsonIgnore
+  public boolean isCurrent() {
+    return version > 0 && level >= FormatLevel.BASE;
   }
 }

@@ -11,7 +11,6 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
 import org.raftactors.cluster.internal.map.system.SystemCommand.NewPartition;
 import org.raftactors.cluster.internal.map.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ShellWord;
 
 /** Decides on commands that create, remove and tune partitions. */
@@ -80,13 +79,13 @@ final class PartitionRules {
           wanted.get(i).part().equals(Optional.of(part))
               && wanted.get(i).name().equals(part.partitionName());
     }
-    if (!map.allows(Feature.NAMED_APPLICATIONS)) {
+    if (map.level() < OldLevels.NAMED_APPLICATIONS) {
       return Optional.of(
           Decision.refused(
               map,
               Reason.LEVEL_TOO_LOW,
               "named applications need level %s, and the cluster has level %s"
-                  .formatted(Feature.NAMED_APPLICATIONS.level(), map.level())));
+                  .formatted(OldLevels.NAMED_APPLICATIONS, map.level())));
     } else if (!isWhole) {
       return Optional.of(
           Decision.refused(

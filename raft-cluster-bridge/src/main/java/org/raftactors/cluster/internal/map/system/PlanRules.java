@@ -9,7 +9,6 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
 import org.raftactors.cluster.internal.map.system.SystemCommand.PlanMerge;
 import org.raftactors.cluster.internal.map.system.SystemCommand.PlanRemoval;
 import org.raftactors.cluster.internal.map.system.SystemCommand.PlanSplit;
-import org.raftactors.internal.support.format.Feature;
 
 /** Decides on commands that open a {@link Plan}. No range changes by them. */
 final class PlanRules {
@@ -114,7 +113,7 @@ final class PlanRules {
 
   /** Finds a reason why partitions can have no plan of any kind now. */
   private static Optional<Decision> refusal(ClusterMap map, PartitionId... partitions) {
-    if (!map.allows(Feature.RESHAPING)) {
+    if (map.level() < OldLevels.RESHAPING) {
       return Optional.of(levelTooLow(map));
     }
     for (PartitionId id : partitions) {
@@ -133,7 +132,7 @@ final class PlanRules {
         map,
         Reason.LEVEL_TOO_LOW,
         "this needs formats of level %s, and the cluster writes level %s: raise it first"
-            .formatted(Feature.RESHAPING.level(), map.level()));
+            .formatted(OldLevels.RESHAPING, map.level()));
   }
 
   private static Decision withoutRange(ClusterMap map, MappedPartition partition) {

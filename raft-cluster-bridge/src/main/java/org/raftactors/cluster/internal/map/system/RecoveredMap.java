@@ -9,7 +9,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -54,7 +53,7 @@ public final class RecoveredMap {
     return new ClusterMap(
         1,
         old.initialPartitions(),
-        Math.max(old.level(), isReshaped ? Feature.RESHAPING.level() : 0),
+        Math.max(old.level(), isReshaped ? OldLevels.RESHAPING : 0),
         nodes,
         InitialMap.system(
             nodes.stream().filter(node -> node.standing() == NodeStanding.UP).toList()),
@@ -136,7 +135,7 @@ public final class RecoveredMap {
     return new ClusterMap(
         map.version(),
         map.initialPartitions(),
-        Math.max(map.level(), Feature.NAMED_APPLICATIONS.level()),
+        Math.max(map.level(), OldLevels.NAMED_APPLICATIONS),
         map.nodes(),
         map.system(),
         PartitionTable.of(partitions),

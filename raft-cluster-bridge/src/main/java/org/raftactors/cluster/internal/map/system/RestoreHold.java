@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.map.system;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Tells whether a cluster that a restore or a recovery has made may act outside itself.
@@ -68,7 +67,7 @@ public record RestoreHold(String cluster, ClusterMap map) {
 
   /** Returns the command by which nodes of release 0.8.0 attempt calls, if the map lacks it. */
   public Optional<SystemCommand> resumptionOfCalls() {
-    return !cluster.isEmpty() && map.allows(Feature.RESUMED_CALLS) && !map.hasResumedCalls(cluster)
+    return !cluster.isEmpty() && !map.hasResumedCalls(cluster)
         ? Optional.of(new SystemCommand.ResumeCalls(map.version(), cluster))
         : Optional.empty();
   }

@@ -7,7 +7,6 @@ import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.internal.commands.backup.BackupLayout;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Makes the first map of a cluster that begins with the backup of a reshaped one. It depends on
@@ -31,8 +30,7 @@ public final class RestoredMap {
     // No release without this level reads such a backup.
     int level =
         Math.max(
-            recordedLevel,
-            marked.isEmpty() ? Feature.RESHAPING.level() : Feature.NAMED_APPLICATIONS.level());
+            recordedLevel, marked.isEmpty() ? OldLevels.RESHAPING : OldLevels.NAMED_APPLICATIONS);
     Set<PartitionId> parts = new HashSet<>(marked);
     return new ClusterMap(
         1,

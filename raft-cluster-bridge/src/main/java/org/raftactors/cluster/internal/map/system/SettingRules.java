@@ -1,7 +1,6 @@
 package org.raftactors.cluster.internal.map.system;
 
 import org.raftactors.cluster.internal.map.system.SystemAnswer.Reason;
-import org.raftactors.internal.support.format.Feature;
 
 /** Decides on settings of the cluster, and on what the application keeps beside them. */
 final class SettingRules {
@@ -37,7 +36,7 @@ final class SettingRules {
     String broken = broken(key, value);
     if (!broken.isEmpty()) {
       return Decision.refused(map, Reason.INVALID, broken);
-    } else if ((key.equals(BALANCE) || key.equals(HELD)) && !map.allows(Feature.RESHAPING)) {
+    } else if ((key.equals(BALANCE) || key.equals(HELD)) && map.level() < OldLevels.RESHAPING) {
       return PlanRules.levelTooLow(map); // older releases refuse the key, and all must decide alike
     } else if (map.settings().size() >= MOST_SETTINGS && !map.settings().containsKey(key)) {
       return Decision.refused(
@@ -47,12 +46,12 @@ final class SettingRules {
   }
 
   static Decision resumeCalls(ClusterMap map, String cluster) {
-    if (!map.allows(Feature.RESUMED_CALLS)) {
+    if (map.level() < OldLevels.RESUMED_CALLS) {
       return Decision.refused(
           map,
           Reason.LEVEL_TOO_LOW,
           "calls need format level %1$s, and the cluster is at level %2$s. Run raise-level %1$s first, which cannot be undone"
-              .formatted(Feature.RESUMED_CALLS.level(), map.level()));
+              .formatted(OldLevels.RESUMED_CALLS, map.level()));
     }
     return Decision.done(map.withSetting(CALLS_RESUMED, cluster), 0);
   }

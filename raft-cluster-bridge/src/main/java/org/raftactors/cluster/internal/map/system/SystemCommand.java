@@ -7,7 +7,6 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * A change of the {@link ClusterMap}. Each names the version of the map that it was made for, and
@@ -117,7 +116,7 @@ public sealed interface SystemCommand {
    * @param factor own replication factor, 0 for that of the cluster
    * @param eager true if its replicas start with their nodes, not when they are needed
    * @param part empty unless it belongs to a named application, which needs {@link
-   *     Feature#NAMED_APPLICATIONS}
+   *     OldLevels#NAMED_APPLICATIONS}
    */
   record NewPartition(
       String name,
@@ -296,8 +295,9 @@ public sealed interface SystemCommand {
   record DropPlan(long expected, long plan) implements SystemCommand {}
 
   /**
-   * Lets a restored or recovered cluster attempt its calls. It needs {@link Feature#RESUMED_CALLS}.
-   * This is no {@link PutSetting}, because an older release would refuse that command and go on.
+   * Lets a restored or recovered cluster attempt its calls. It needs {@link
+   * OldLevels#RESUMED_CALLS}. This is no {@link PutSetting}, because an older release would refuse
+   * that command and go on.
    *
    * @param expected version
    * @param cluster the id of this cluster, so that no later cluster inherits the permission

@@ -12,11 +12,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.cluster.internal.runtime.state.LevelGate;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.settings.ArchiveSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
@@ -121,13 +119,8 @@ final class ArchiveDuties {
     }
     warnIfPointsLack();
     state.deferred().needAll(); // A replica that has not started has no log end.
-    LevelGate gate = state.releases().gate();
-    if (!state.map().allows(Feature.LOG_ARCHIVE)) {
-      var unused = gate.request(Feature.LOG_ARCHIVE);
-      watch.waitsFor(
-          gate.refusal(state.map(), true, Feature.LOG_ARCHIVE.level(), "restore points")
-              .orElse(""));
-      return;
+    if (!state.map().isCurrent()) {
+      return; // A restore point names the level of the map.
     }
     watch.waitsFor("");
     Archive archive = new Archive(store, state.clusterId());

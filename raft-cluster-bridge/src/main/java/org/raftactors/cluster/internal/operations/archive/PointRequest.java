@@ -12,7 +12,6 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.internal.commands.archive.WriteGate;
-import org.raftactors.internal.support.format.Feature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +49,6 @@ public final class PointRequest {
     }
     var unused =
         RollCall.ofPresent(node.state(), node.state().map())
-            .only(
-                each ->
-                    node.isSelf(each.id())
-                        || node.state().releases().reads(each, Feature.DEMANDED_POINTS))
             .ask(
                 each ->
                     DirectAsk.<ArchiveMessage.Request, ArchiveMessage.Receipt>stage(
@@ -80,7 +75,7 @@ public final class PointRequest {
   public synchronized String obstacle() {
     return isUnheard()
         ? "no archiver answers: the system partition p0 has no leader, or its leader has no"
-            + " settings for the archive, or a release before 0.5.0"
+            + " settings for the archive"
         : last.archiver() == 0 ? "the archiver has not answered yet" : last.obstacle();
   }
 

@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.PositionRange;
@@ -29,7 +28,7 @@ import org.raftactors.internal.commands.backup.BackupStream;
 import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
 import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.core.membership.Fence;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
@@ -39,9 +38,9 @@ import org.raftactors.snapshot.SnapshotStore;
  * copies of those that other nodes take where it has none. Splits and merges go on meanwhile: see
  * {@link Coverage}. Nothing of it is durable, and each step follows the one before.
  *
- * <p>A backup during which the cluster reaches format level 5 is given up, because its header would
- * let release 0.3.0 in. Below that level, the level is therefore confirmed with the system
- * partition after the last snapshot. So data of level 5 needs no protection of its own in backups.
+ * <p>A backup during which the format level rises is given up, because its header would let a
+ * release in that cannot read it. Below the newest level, the level is therefore confirmed with the
+ * system partition after the last snapshot.
  */
 public final class NodeBackup implements BackupSelection {
 
@@ -76,7 +75,7 @@ public final class NodeBackup implements BackupSelection {
         return List.of();
       }
       return found.replicas().stream()
-          .filter(replica -> replica.node().equals(self) || lends(replica.node()))
+          .filter(replica -> replica.node().equals(self) || present.test(replica.node()))
           .sorted(
               Comparator.comparing((MappedReplica each) -> each.role() != ReplicaRole.VOTER)
                   .thenComparing(each -> found.move().isEmpty() && !each.node().equals(self))
@@ -84,12 +83,6 @@ public final class NodeBackup implements BackupSelection {
           .map(MappedReplica::node)
           .distinct()
           .toList();
-    }
-
-    /** The first release lends nothing, and all of its nodes have all partitions. */
-    private boolean lends(NodeId node) {
-      MappedNode known = map.get().node(node);
-      return known != null && Feature.MEMBER_CHANGES.isIn(known.level()) && present.test(node);
     }
   }
 
@@ -101,7 +94,6 @@ public final class NodeBackup implements BackupSelection {
   private final int level;
   private final CompletionStage<Coverage> covered;
   private final Executor blocking;
-  private boolean reshaped;
   private List<PartitionId> ofApplications;
   private int attempts;
   private volatile boolean closed;
@@ -137,10 +129,6 @@ public final class NodeBackup implements BackupSelection {
             .filter(each -> each.part().isPresent())
             .map(MappedPartition::id)
             .toList();
-    // Only a backup with a layout gives the restored cluster a first map, which holds the level.
-    this.reshaped =
-        Feature.LEVEL_IN_BACKUPS.isIn(level)
-            || !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
   }
 
   /** Describes a partition for the layout of a backup. */
@@ -152,10 +140,6 @@ public final class NodeBackup implements BackupSelection {
         range.first(),
         range.last(),
         partition.name().orElse(""));
-  }
-
-  private static boolean isInitial(MappedPartition partition) {
-    return partition.generation() == Fence.INITIAL.generation() && partition.range().isPresent();
   }
 
   /** The backup, made while it is read. To be closed, which also ends what is being copied. */
@@ -185,9 +169,10 @@ public final class NodeBackup implements BackupSelection {
     return level;
   }
 
+  /** Only a backup with a layout gives the restored cluster a first map, which holds the level. */
   @Override
   public boolean isReshaped() {
-    return reshaped;
+    return true;
   }
 
   @Override
@@ -197,9 +182,7 @@ public final class NodeBackup implements BackupSelection {
 
   @Override
   public Optional<BackupLayout> layout() {
-    return reshaped
-        ? Optional.of(covered.toCompletableFuture().join().layout(cluster.map().get()))
-        : Optional.empty();
+    return Optional.of(covered.toCompletableFuture().join().layout(cluster.map().get()));
   }
 
   @Override
@@ -210,7 +193,7 @@ public final class NodeBackup implements BackupSelection {
   private CompletionStage<Optional<Taken>> attempt(Coverage coverage) {
     ClusterMap map = cluster.map().get();
     MappedPartition partition = coverage.next(map).orElse(null);
-    if (hasRisen(map)) {
+    if (map.level() > level) {
       return overtaken(map);
     } else if (partition == null) {
       ofApplications = coverage.ofApplications();
@@ -235,13 +218,9 @@ public final class NodeBackup implements BackupSelection {
   /** A snapshot can hold data of a level that this node's map does not show yet. */
   private CompletionStage<Optional<Taken>> end() {
     CompletionStage<Optional<Taken>> whole = CompletableFuture.completedStage(Optional.empty());
-    return level >= Feature.NEWEST_LEVEL
+    return level >= FormatLevel.NEWEST
         ? whole
-        : confirmed.get().thenCompose(map -> hasRisen(map) ? overtaken(map) : whole);
-  }
-
-  private boolean hasRisen(ClusterMap map) {
-    return map.level() > level && map.allows(Feature.LEVEL_IN_BACKUPS);
+        : confirmed.get().thenCompose(map -> map.level() > level ? overtaken(map) : whole);
   }
 
   private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {
@@ -252,10 +231,7 @@ public final class NodeBackup implements BackupSelection {
     return CompletableFuture.failedStage(new IOException(text.formatted(level, map.level())));
   }
 
-  /**
-   * Tells whether a backup was given up because the level has risen, as it does once in the first
-   * seconds of many clusters.
-   */
+  /** Tells whether a backup was given up because the level has risen. */
   static boolean wasOvertaken(Exception failure) {
     return BackupFailure.OVERTAKEN.isIn(failure.getMessage());
   }
@@ -264,7 +240,6 @@ public final class NodeBackup implements BackupSelection {
       Coverage coverage, MappedPartition partition, SnapshotStore.Content content) {
     try {
       if (coverage.accept(partition, fenceOf(content))) {
-        reshaped |= !isInitial(partition);
         return CompletableFuture.completedStage(Optional.of(new Taken(partition.id(), content)));
       }
       content.close();

@@ -96,19 +96,14 @@ public final class NodeBackups {
         this::lender);
   }
 
-  /**
-   * An old map would lack partitions that were created by name. Beside nodes of the first release
-   * there are none, and perhaps no system partition to ask.
-   */
+  /** An old map would lack partitions that were created by name. */
   private CompletionStage<ClusterMap> confirmedMap(Duration within) {
-    return state.releases().toUpgrade(state.map()).isEmpty()
-        ? changes
-            .get()
-            .orElseThrow()
-            .latest(within.compareTo(PATIENCE) < 0 ? within : PATIENCE)
-            .exceptionallyCompose(
-                failure -> CompletableFuture.failedStage(new IOException(NO_MAP, failure)))
-        : CompletableFuture.completedStage(state.map());
+    return changes
+        .get()
+        .orElseThrow()
+        .latest(within.compareTo(PATIENCE) < 0 ? within : PATIENCE)
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedStage(new IOException(NO_MAP, failure)));
   }
 
   private boolean hasStarted() {

@@ -36,7 +36,6 @@ import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.cluster.internal.runtime.state.SystemLeadership;
 import org.raftactors.cluster.internal.support.settings.BalanceSettings;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.event.Level;
@@ -142,9 +141,7 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   private Behavior<Command> poll(boolean detailed) {
     boolean isInCharge = isInCharge();
     RollCall asked =
-        RollCall.ofPresent(state, state.map())
-            .knownToRead(Feature.MEMBER_CHANGES)
-            .only(node -> isInCharge && Fitness.mayLead(node));
+        RollCall.ofPresent(state, state.map()).only(node -> isInCharge && Fitness.mayLead(node));
     agents.clear();
     asked
         .nodes()

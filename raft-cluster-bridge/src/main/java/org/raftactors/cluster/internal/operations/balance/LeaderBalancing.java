@@ -15,7 +15,6 @@ import org.raftactors.cluster.internal.operations.balance.BalanceMessage.Willing
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.BalanceSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -76,20 +75,17 @@ public final class LeaderBalancing {
   }
 
   /**
-   * Asks a node whether an operator may give it a leadership. A node of an earlier release cannot
-   * say, so it counts as willing, and as having the settings of this node.
+   * Asks a node whether an operator may give it a leadership.
    *
    * @return fails if the node does not answer in time
    */
   public CompletionStage<Willingness> inquire(
-      ActorSystem<?> system, NodeState state, Addresses addresses, MappedNode node) {
-    return !state.releases().reads(node, Feature.LEADER_STEERING)
-        ? CompletableFuture.completedStage(new Willingness(Optional.empty(), holdMillis()))
-        : DirectAsk.<BalanceAgent.Command, Willingness>stage(
-            addresses.service(addresses.locate(node), BalanceAgent.NAME),
-            BalanceMessage.Inquire::new,
-            INQUIRY_PATIENCE,
-            system);
+      ActorSystem<?> system, Addresses addresses, MappedNode node) {
+    return DirectAsk.<BalanceAgent.Command, Willingness>stage(
+        addresses.service(addresses.locate(node), BalanceAgent.NAME),
+        BalanceMessage.Inquire::new,
+        INQUIRY_PATIENCE,
+        system);
   }
 
   /** Returns the time for which a new leadership stays here, or nothing if balancing is off. */

@@ -27,7 +27,6 @@ import org.raftactors.cluster.internal.runtime.post.CallWalk.Page;
 import org.raftactors.cluster.internal.runtime.post.NodePost;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -79,7 +78,7 @@ public record CallControl(
   private CompletionStage<?> mapped() {
     return changes
         .get()
-        .<CompletionStage<?>>map(started -> started.awaitRoutingMap(Feature.CALLS))
+        .<CompletionStage<?>>map(MapChanges::awaitRoutingMap)
         .orElseGet(() -> failedStage(new IllegalStateException(ChangeOutcomes.NOT_STARTED)));
   }
 

@@ -31,6 +31,7 @@ import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.InitialKeys;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.cluster.internal.map.system.OldLevels;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
@@ -42,7 +43,6 @@ import org.raftactors.internal.commands.snapshot.ReadOnlySnapshots;
 import org.raftactors.internal.offline.inspect.Finding;
 import org.raftactors.internal.offline.inspect.StoredJournal;
 import org.raftactors.internal.offline.inspect.UnreadableDataException;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.internal.ReadOnlyStore;
@@ -210,7 +210,7 @@ public final class NodeFiles implements AutoCloseable {
   public SortedMap<PartitionId, ApplicationPart> applicationParts() throws IOException {
     SortedMap<PartitionId, ApplicationPart> parts = new TreeMap<>();
     int level = notes().whereabouts().map(Whereabouts::level).orElse(0);
-    if (Feature.NAMED_APPLICATIONS.isIn(level)) { // else a damaged map must not matter
+    if (level >= OldLevels.NAMED_APPLICATIONS) { // else a damaged map must not matter
       laterPartitions().forEach((id, each) -> each.part().ifPresent(part -> parts.put(id, part)));
     }
     return parts;

@@ -85,7 +85,7 @@ final class AutoReshaper extends AbstractBehavior<AutoReshaper.Event> {
   }
 
   private Behavior<Event> onTick() {
-    if (!SystemLeadership.bySample(getContext().getSystem()) || state.map().version() < 1) {
+    if (!SystemLeadership.bySample(getContext().getSystem()) || !state.map().isCurrent()) {
       advisor = null;
       pause(List.of());
       return this;

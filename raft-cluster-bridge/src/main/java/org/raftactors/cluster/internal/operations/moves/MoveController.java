@@ -264,7 +264,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     timers.startSingleTimer(Signal.TICK, PAUSE.multipliedBy(ticks));
     now += ticks;
     ClusterMap map = maps.get();
-    if (map.version() < 1) {
+    if (!map.isCurrent()) {
       return this;
     }
     List<MappedPartition> moving = moving(map);

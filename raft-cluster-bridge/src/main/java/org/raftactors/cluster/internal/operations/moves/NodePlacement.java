@@ -24,7 +24,6 @@ import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.cluster.internal.map.placement.Reports;
 import org.raftactors.cluster.internal.map.placement.Shortages;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.Move;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
@@ -32,9 +31,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.explain.PlacementFacts;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
-import org.raftactors.cluster.internal.runtime.state.Releases;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -57,7 +54,6 @@ public final class NodePlacement {
   private final ProcessEnvironment process;
   private final NodeSettings settings;
   private final Presence presence;
-  private final Releases releases;
   private final Supplier<ClusterMap> maps;
   private final Set<NodeId> notedAsLeaving;
   private final NextChange withoutRepairs;
@@ -72,7 +68,6 @@ public final class NodePlacement {
     this.process = process;
     this.settings = settings;
     this.presence = state.presence();
-    this.releases = state.releases();
     this.maps = state::map;
     this.moves = new MoveWatch(settings.repairAfter());
     this.notedAsLeaving = state.notedAsLeaving();
@@ -166,13 +161,13 @@ public final class NodePlacement {
 
   /** The step to take now. There is none before a poll: disks may be full. */
   Optional<Intent.Step> step(ClusterMap map) {
-    Planner.Sight sight = sight(this::cannotReport, notedAsLeaving::contains);
+    Planner.Sight sight = sight(node -> false, notedAsLeaving::contains);
     return reports().flatMap(any -> Planner.step(map, sight, settings.placement().limits()));
   }
 
   /** The sight for looking ahead, which expects that the notes of this node will be written. */
   Planner.Sight sight() {
-    return sight(this::cannotReport, node -> true);
+    return sight(node -> false, node -> true);
   }
 
   private Planner.Sight sight(Predicate<NodeId> trusted, Predicate<NodeId> noted) {
@@ -185,11 +180,6 @@ public final class NodePlacement {
         trusted,
         noted,
         process.now());
-  }
-
-  private boolean cannotReport(NodeId id) {
-    MappedNode node = maps.get().node(id);
-    return node != null && releases.wasHeard(id) && !releases.reads(node, Feature.LOAD_REPORTS);
   }
 
   Duration reportInterval() {

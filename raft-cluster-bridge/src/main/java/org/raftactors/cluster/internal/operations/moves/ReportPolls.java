@@ -23,7 +23,6 @@ import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.RollCall;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
@@ -43,7 +42,7 @@ public record ReportPolls(
   /** The same with figures of certain partitions. */
   public CompletionStage<Reports> refresh(List<PartitionId> partitions) {
     ClusterMap asked = state.map();
-    return poll(reachable(), partitions, true)
+    return poll(present(), partitions, true)
         .thenApply(
             reports -> {
               placement.reported(reports, asked);
@@ -54,7 +53,7 @@ public record ReportPolls(
   /** Asks the nodes of some partitions for the work of their replicas on snapshots. */
   public CompletionStage<Reports> efforts(List<MappedPartition> partitions) {
     return poll(
-        reachable()
+        present()
             .only(node -> partitions.stream().anyMatch(each -> each.replicaOn(node.id()) != null)),
         partitions.stream().map(MappedPartition::id).toList(),
         false);
@@ -62,7 +61,7 @@ public record ReportPolls(
 
   /** Load and size of some partitions. Wakes none. */
   public CompletionStage<Map<PartitionId, Usage>> usage(List<MappedPartition> partitions) {
-    return usage(reachable(), partitions, new HashMap<>());
+    return usage(present(), partitions, new HashMap<>());
   }
 
   /** A node that misses one page is not waited for again. */
@@ -86,10 +85,6 @@ public record ReportPolls(
 
   private RollCall present() {
     return RollCall.ofPresent(state, state.map());
-  }
-
-  private RollCall reachable() {
-    return present().knownToRead(Feature.LOAD_REPORTS);
   }
 
   private CompletionStage<Reports> poll(

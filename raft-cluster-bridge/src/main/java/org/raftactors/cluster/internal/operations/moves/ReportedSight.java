@@ -58,15 +58,9 @@ record ReportedSight(
     return heard.areConnected(one, other);
   }
 
-  /** Release 0.3.0 tells no verdict, but reports a slow disk. */
   @Override
   public DiskVerdict disk(NodeId node) {
-    return reports
-            .of(node)
-            .filter(report -> report.condition().isEmpty() && report.slowDisk())
-            .isPresent()
-        ? DiskVerdict.SLOW
-        : heard.disk(node);
+    return heard.disk(node);
   }
 
   @Override

@@ -24,21 +24,16 @@ import org.raftactors.cluster.internal.operations.moves.NodePlacement;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.NotChangedException;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request on its way to the system partition: judged by the latest map, checked, given its
- * level, and proposed. Its steps run one after the other. Nothing of it is durable: a crash leaves
- * the whole plan in the map, or at most a higher level, a hold, and a higher replication factor for
- * the survivor of a merge.
+ * One request on its way to the system partition: judged by the latest map, checked, and proposed.
+ * Its steps run one after the other. Nothing of it is durable: a crash leaves the whole plan in the
+ * map, or at most a hold, and a higher replication factor for the survivor of a merge.
  */
 public final class PartitionRequest {
-
-  /** Subject of the sentence about a level that is not reached. */
-  public static final String FEATURES = "changes of partitions";
 
   private static final ThrottledLog LOG =
       new ThrottledLog(LoggerFactory.getLogger(PartitionRequest.class));
@@ -85,13 +80,9 @@ public final class PartitionRequest {
 
   /** Runs it, once. */
   public CompletionStage<PartitionChange> run(Function<Wishes, Wish> request) {
-    // Among nodes of the first release, the system partition may never answer.
-    return unless(
-            olderRelease(state.map(), false, Feature.MEMBER_CHANGES.level()),
-            () ->
-                changes
-                    .latest(left())
-                    .thenCompose(map -> begin(map, request.apply(new Wishes(map)))))
+    return changes
+        .latest(left())
+        .thenCompose(map -> begin(map, request.apply(new Wishes(map))))
         .exceptionally(this::failed);
   }
 
@@ -100,22 +91,14 @@ public final class PartitionRequest {
     if (!(verdict instanceof Wish.Propose first)) {
       return CompletableFuture.completedStage(((Wish.Answer) verdict).change());
     }
-    return unless(
-        olderRelease(map, true, first.level()),
-        () ->
-            preflight
-                .check(map, first.command())
-                .thenCompose(refusal -> unless(refusal, () -> prepare(wish, first))));
+    return preflight
+        .check(map, first.command())
+        .thenCompose(refusal -> unless(refusal, () -> prepare(wish, first, map)));
   }
 
-  private CompletionStage<PartitionChange> prepare(Wish wish, Wish.Propose first) {
-    return changes
-        .raise(first.level(), FEATURES, left())
-        .thenCompose(
-            raised ->
-                raised instanceof SystemAnswer.Done
-                    ? makeWay(first.command(), raised)
-                    : CompletableFuture.completedStage(raised))
+  private CompletionStage<PartitionChange> prepare(
+      Wish wish, Wish.Propose first, ClusterMap judged) {
+    return makeWay(first.command(), new SystemAnswer.Done(judged.version(), 0))
         .thenCompose(
             ready ->
                 ready instanceof SystemAnswer.Done
@@ -156,14 +139,6 @@ public final class PartitionRequest {
       verdict = wish.judge(after);
     }
     return ((Wish.Answer) verdict).change();
-  }
-
-  private Optional<PartitionChange> olderRelease(ClusterMap map, boolean alsoSilent, int level) {
-    return state
-        .releases()
-        .gate()
-        .refusal(map, alsoSilent, level, FEATURES)
-        .map(text -> new PartitionChange.Refused(Reason.OLDER_RELEASE, text));
   }
 
   private static CompletionStage<PartitionChange> unless(

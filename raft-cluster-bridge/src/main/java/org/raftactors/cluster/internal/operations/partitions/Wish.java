@@ -16,8 +16,8 @@ public interface Wish {
   /** Result of judging. */
   sealed interface Verdict {}
 
-  /** The map is to be changed by a command that it allows, once it has the level. */
-  record Propose(SystemCommand command, int level) implements Verdict {}
+  /** The map is to be changed by a command that it allows. */
+  record Propose(SystemCommand command) implements Verdict {}
 
   /** The map needs no change, or allows none. */
   record Answer(PartitionChange change) implements Verdict {}

@@ -27,7 +27,6 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.operations.partitions.Wish.Verdict;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -69,7 +68,7 @@ public record Wishes(ClusterMap first) {
             .or(() -> missing(map, id))
             .orElseGet(
                 () ->
-                    reshape(
+                    propose(
                         map, new SystemCommand.PlanSplit(map.version(), id, boundary, ON_REQUEST)));
   }
 
@@ -99,7 +98,7 @@ public record Wishes(ClusterMap first) {
             .or(() -> apart(map, one, other))
             .orElseGet(
                 () ->
-                    reshape(
+                    propose(
                         map, new SystemCommand.PlanMerge(map.version(), one, other, ON_REQUEST)));
   }
 
@@ -150,7 +149,7 @@ public record Wishes(ClusterMap first) {
                   to,
                   partition.replicas().stream().map(MappedReplica::node).sorted().toList()));
     }
-    return reshape(
+    return propose(
         map,
         new SystemCommand.Assign(
             map.version(),
@@ -195,7 +194,7 @@ public record Wishes(ClusterMap first) {
       }
       List<SystemCommand.NewReplica> replicas = founders.apply(map);
       Verdict verdict =
-          reshape(
+          propose(
               map,
               new SystemCommand.Create(
                   map.version(),
@@ -238,7 +237,7 @@ public record Wishes(ClusterMap first) {
     if (found == null && application != null) {
       PartitionId any = application.partitions().get(0).id();
       return map ->
-          map.isGone(any) ? done(any) : reshape(map, new SystemCommand.Remove(map.version(), any));
+          map.isGone(any) ? done(any) : propose(map, new SystemCommand.Remove(map.version(), any));
     } else if (found != null && found.part().isPresent()) {
       String whole = ApplicationPart.PREFIX + found.part().get().application();
       return map ->
@@ -256,7 +255,7 @@ public record Wishes(ClusterMap first) {
     PartitionId id = found.id();
     return map ->
         earlier(map, plan -> plan.kind() == Plan.Kind.REMOVAL && plan.source().equals(id))
-            .orElseGet(() -> map.isGone(id) ? done(id) : reshape(map, removal(map, id)));
+            .orElseGet(() -> map.isGone(id) ? done(id) : propose(map, removal(map, id)));
   }
 
   /**
@@ -282,8 +281,7 @@ public record Wishes(ClusterMap first) {
                         : propose(
                             map,
                             new SystemCommand.Tune(
-                                map.version(), id, factor, known(map, id).eager()),
-                            Feature.MEMBER_CHANGES.level()));
+                                map.version(), id, factor, known(map, id).eager())));
   }
 
   /** Gives up a split, merge or removal. An open move is left to {@link MoveCancellation}. */
@@ -304,7 +302,7 @@ public record Wishes(ClusterMap first) {
       }
       return switch (plan.stage()) {
         case PREPARING, COPYING ->
-            reshape(map, new SystemCommand.AbandonPlan(map.version(), id, "it was cancelled"));
+            propose(map, new SystemCommand.AbandonPlan(map.version(), id, "it was cancelled"));
         case GIVING_UP, GIVEN_UP -> state(plan);
         case ABSORBING, FINISHING, DONE ->
             refused(
@@ -355,16 +353,10 @@ public record Wishes(ClusterMap first) {
     return PartitionViews.find(map, id).orElseThrow();
   }
 
-  private static Verdict reshape(ClusterMap map, SystemCommand command) {
-    return propose(map, command, Feature.RESHAPING.level());
-  }
-
-  /** Tries a command as if the level were reached, since raising it cannot be undone. */
-  private static Verdict propose(ClusterMap map, SystemCommand command, int level) {
-    ClusterMap raised = map.level() < level ? map.withLevel(level) : map;
-    return SystemMachine.answer(raised, command) instanceof SystemAnswer.Refused no
+  private static Verdict propose(ClusterMap map, SystemCommand command) {
+    return SystemMachine.answer(map, command) instanceof SystemAnswer.Refused no
         ? new Wish.Answer(refusal(no))
-        : new Wish.Propose(command, level);
+        : new Wish.Propose(command);
   }
 
   static PartitionChange refusal(SystemAnswer.Refused refused) {

@@ -238,8 +238,7 @@ final class PlanApplication {
         List.of(),
         "",
         Optional.of(begun),
-        Optional.of(Whereabouts.of(map)),
-        Optional.empty());
+        Optional.of(Whereabouts.of(map)));
   }
 
   /** None where ranges have changed: the node then starts its replicas by the recovered map. */

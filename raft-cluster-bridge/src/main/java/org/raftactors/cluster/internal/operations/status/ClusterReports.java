@@ -64,7 +64,6 @@ public final class ClusterReports {
       }
     }
     return RollCall.ofPresent(state, map)
-        .withoutFirstRelease()
         .ask(this::report)
         .thenApply(
             reports ->
@@ -140,7 +139,7 @@ public final class ClusterReports {
         address.port(),
         ClusterNode.State.valueOf(node.standing().name()),
         node.mayLead(),
-        state.releases().level(node),
+        state.levels().level(node),
         node.replaces(),
         replicas,
         silence,

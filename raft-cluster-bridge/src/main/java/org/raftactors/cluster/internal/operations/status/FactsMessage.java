@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.placement.NodeReport;
-import org.raftactors.internal.support.format.Feature;
 
 /** Messages by which one node fetches the facts of another, a part at a time, or its report. */
 public sealed interface FactsMessage {
@@ -37,7 +36,7 @@ public sealed interface FactsMessage {
   record Part(long look, int parts, long clockMillis, byte[] bytes) implements FactsMessage {}
 
   /**
-   * Asks for a report. Nodes below {@link Feature#LOAD_REPORTS} are sent none.
+   * Asks for a report.
    *
    * @param partitions to be listed in any case
    * @param outstanding true if the busiest and the largest are to be listed, too

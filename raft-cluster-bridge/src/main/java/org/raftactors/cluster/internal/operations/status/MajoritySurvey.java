@@ -90,9 +90,7 @@ final class MajoritySurvey {
       }
     }
     List<MappedPartition> partitions = new ArrayList<>(map.partitions().all());
-    if (state.releases().toUpgrade(map).isEmpty()) { // the first release has no system partition
-      partitions.add(0, map.system());
-    }
+    partitions.add(0, map.system());
     List<String> problems = new ArrayList<>();
     Health.aheadOf(map, state)
         .ifPresent(
@@ -137,7 +135,6 @@ final class MajoritySurvey {
     boolean isLarge = state.isLarge();
     Optional<PartitionId> only = isLarge ? Optional.empty() : Optional.of(ClusterMap.SYSTEM);
     return RollCall.ofPresent(state, map)
-        .withoutFirstRelease()
         .ask(
             node -> new FactsInquiry(system, state, addresses, node, only).ask(),
             isLarge ? this::takeInAtRest : this::takeIn);

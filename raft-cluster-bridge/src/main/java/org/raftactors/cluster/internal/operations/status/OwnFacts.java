@@ -261,7 +261,6 @@ record OwnFacts(
   private NodeFacts.Life life(long overloadedBefore) {
     boolean stopped = state.stopped().isDone();
     WriteAlarms alarms = WriteAlarms.get(system);
-    Optional<String> old = state.releases().gate().obstacleToRecording(state.map());
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
@@ -275,7 +274,7 @@ record OwnFacts(
         Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
         alarms.refusedEntries(),
         state.isStopping(),
-        Optional.of(new NodeFacts.Recording(alarms.recentFailures(), alarms.voidEntries(), old)));
+        Optional.of(new NodeFacts.Recording(alarms.recentFailures(), alarms.voidEntries())));
   }
 
   private List<NodeFacts.Peer> peers() {

@@ -22,7 +22,6 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
 
@@ -47,13 +46,13 @@ public final class ReplicaStatuses {
   }
 
   /**
-   * The same for those that the readiness of the node depends on. After a start of a cluster whose
-   * partitions may have changed, that is the system partition alone until it has replayed the map.
+   * The same for those that the readiness of the node depends on. After a start, that is the system
+   * partition alone until it has replayed the map.
    */
   public static CompletionStage<List<PartitionStatus>> forHealth(
       ActorSystem<?> system, NodeState state, Duration timeout) {
     ActorRef<RaftPartition.Command> own = state.replica(ClusterMap.SYSTEM).orElse(null);
-    if (own == null || state.arrivals().hadItsMap() || !state.map().allows(Feature.RESHAPING)) {
+    if (own == null || state.arrivals().hadItsMap()) {
       return ofServing(system, state, timeout);
     }
     return one(system, state, ClusterMap.SYSTEM, own, timeout)

@@ -77,6 +77,6 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
 
   /** A node that has just been deployed may not have heard all running nodes yet. */
   private boolean isDown(NodeId node) {
-    return state.releases().wasHeard(node) && !state.presence().isPresent(node);
+    return state.levels().wasHeard(node) && !state.presence().isPresent(node);
   }
 }

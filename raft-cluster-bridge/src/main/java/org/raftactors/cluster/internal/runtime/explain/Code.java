@@ -90,8 +90,6 @@ enum Code {
   KEY_SUSPENDED,
   /** Because of a bug of the library, some recorded requests had no effect and needed a retry. */
   OUTCOMES_VOID,
-  /** Recording leaders reject writes, because the named nodes may run an older release. */
-  LEVEL_NOT_RAISED,
   /**
    * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has
    * reached one of its limits for them.

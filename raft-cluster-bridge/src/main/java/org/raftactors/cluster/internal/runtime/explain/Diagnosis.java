@@ -22,7 +22,7 @@ import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.Plan;
 import org.raftactors.cluster.internal.runtime.explain.Group.Member;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Turns the answers of nodes into an explanation. A pure function. */
 public final class Diagnosis {
@@ -92,14 +92,12 @@ public final class Diagnosis {
 
   /** This is no finding, because a cluster may keep its way back for as long as it likes. */
   private static String hintAtLevel(Survey survey) {
-    int newest = Feature.NEWEST_LEVEL;
-    return survey.map().level() < newest
+    int newest = FormatLevel.NEWEST;
+    return survey.map().isCurrent()
+            && survey.map().level() < newest
             && survey.nodes().stream().allMatch(node -> node.level() >= newest)
         ? " The cluster is at format level %s. The command raise-level %s enables the newest formats, and closes the way back to earlier releases."
-                .formatted(survey.map().level(), newest)
-            + (CallRules.hasHandlers(survey) && !survey.map().allows(Feature.CALLS)
-                ? " Until then, commands that make calls are rejected."
-                : "")
+            .formatted(survey.map().level(), newest)
         : "";
   }
 

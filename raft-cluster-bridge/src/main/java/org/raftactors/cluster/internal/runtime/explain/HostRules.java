@@ -156,12 +156,6 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .figure("entries", facts.voidEntries())
           .report("No data is lost. Please report this bug of Raft Actors with the node's log.");
     }
-    if (facts.obstacle().isPresent()) {
-      String text = "Recording leaders reject writes, because " + facts.obstacle().get();
-      findings
-          .of(Severity.CRITICAL, Code.LEVEL_NOT_RAISED, text)
-          .report("Run this release on those nodes. The level then rises by itself.");
-    }
   }
 
   private void disk(NodeFacts.Disk disk) {

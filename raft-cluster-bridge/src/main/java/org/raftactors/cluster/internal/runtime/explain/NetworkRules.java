@@ -95,7 +95,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
             .at(node)
             .report(TWO_CLUSTERS);
       }
-    } else if (other.joiner().orElseGet(() -> EarlierPhrases.asksToJoin(other))) {
+    } else if (other.joiner().orElse(false)) {
       findings
           .warning(
               Code.NODE_IGNORED,

@@ -146,9 +146,8 @@ public record NodeFacts(
       String reason,
       Optional<Boolean> joiner) {}
 
-  /** The troubles of recording. The obstacle names the nodes that keep the format level too low. */
-  public record Recording(
-      List<WriteAlarms.Failures> failures, long voidEntries, Optional<String> obstacle) {}
+  /** The troubles of recording. */
+  public record Recording(List<WriteAlarms.Failures> failures, long voidEntries) {}
 
   /**
    * The node as a whole.

@@ -58,7 +58,7 @@ public record Survey(
   }
 
   Optional<PlanWait> waitOf(long plan) {
-    return placement().waitOf(plan, map);
+    return placement().waitOf(plan);
   }
 
   /** Tells whether a node that runs is not heard by another one. */

@@ -40,10 +40,6 @@ final class WaitRules {
           warning(
               "Bring its other voters back, or repair their disks."
                   + (canChangeItsMembers(group) ? " You can also add a node." : ""));
-      case OLDER_RELEASE ->
-          warning(
-              "Upgrade all nodes. Bring back or replace a node that is down, because its release"
-                  + " may be unknown.");
       case HOT_KEY ->
           new Advice(
               Severity.INFO,

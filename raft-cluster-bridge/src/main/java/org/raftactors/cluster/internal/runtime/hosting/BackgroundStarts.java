@@ -19,7 +19,6 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.core.log.LogPosition;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.requests.StartReplica;
 
 /**
@@ -105,7 +104,7 @@ final class BackgroundStarts {
     if (waiting.isEmpty()) {
       return;
     }
-    boolean mayHoldTimers = !waiting.first().isNew() && state.map().allows(Feature.HOSTED_ENTRIES);
+    boolean mayHoldTimers = !waiting.first().isNew();
     int factor = mayHoldTimers || state.deferred().areAllNeeded() ? HASTE : 1;
     double seconds = settings.helloInterval().toNanos() / 1e9;
     double share = seconds * settings.backgroundStartsPerSecond();

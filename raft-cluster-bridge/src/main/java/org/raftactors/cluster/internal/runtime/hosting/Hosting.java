@@ -119,7 +119,7 @@ public final class Hosting {
     this.sleepers = sleepers;
     this.predecessors = new Predecessors(self);
     this.interval = settings.helloInterval();
-    this.refs = refs.forPeers();
+    this.refs = refs;
     this.state = state;
     this.stored = state.stored();
   }

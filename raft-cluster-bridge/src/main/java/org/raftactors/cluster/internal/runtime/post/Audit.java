@@ -26,7 +26,6 @@ import org.raftactors.internal.commands.post.Forwarding;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
@@ -143,7 +142,7 @@ public final class Audit {
   /** An old map would hide the pairs of the partitions that it lacks. */
   private CompletionStage<?> mapped() {
     var started = changes.get().filter(any -> state.started().isDone());
-    return started.isPresent() ? started.get().awaitRoutingMap(Feature.KEY_MESSAGES) : notStarted();
+    return started.isPresent() ? started.get().awaitRoutingMap() : notStarted();
   }
 
   private static CompletionStage<?> notStarted() {
@@ -152,22 +151,17 @@ public final class Audit {
 
   private CompletionStage<?> readAll() {
     List<List<Object>> shape = shape();
-    boolean hadMessages = state.map().allows(Feature.KEY_MESSAGES);
     return forEach(
             (pairs, partitions) ->
                 pairs
                     .find(partitions, Kind.LIST_SENT, Kind.LIST_RECEIVED)
                     .thenAccept(found -> note(pairs, found)))
-        .thenCompose(
-            done -> {
-              if (!hadMessages && state.map().allows(Feature.KEY_MESSAGES)) {
-                return run()
-                    .thenRun(() -> {}); // The node has just learned that rows can have pairs.
-              } else if (!shape().equals(shape)) {
+        .thenRun(
+            () -> {
+              if (!shape().equals(shape)) {
                 throw new IllegalStateException("the partitions have changed during the audit");
               }
               unaudited(false);
-              return CompletableFuture.<Void>completedStage(null);
             });
   }
 

@@ -27,7 +27,6 @@ import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -206,9 +205,6 @@ public final class CallWalk {
       MappedPartition owner,
       Supplier<@Nullable MappedPartition> owners,
       Letter query) {
-    if (!state.routingMap().allows(Feature.CALLS)) {
-      return completedStage(Optional.of(CallPage.of(List.of())));
-    }
     byte[] bytes = new Packet(Packet.Kind.CALLS, List.of(query)).encode();
     return carrier
         .engine()

@@ -23,7 +23,6 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.history.HistoryPage;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.core.once.Id;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.LoggedIds;
 
 /**
@@ -55,19 +54,12 @@ record Histories(ActorSystem<?> system, NodeState state, Function<String, Id> ha
     }
     Routes routes = carrier.routes();
     var nearest = routes.nearest(partition);
-    List<MappedReplica> able =
+    List<MappedReplica> inTurn =
         partition.replicas().stream()
-            .filter(this::hasHistory)
             .sorted(
                 Comparator.comparing((MappedReplica it) -> !routes.isWell(it))
                     .thenComparing(it -> !it.id().equals(nearest)))
             .toList();
-    if (able.isEmpty()) {
-      String text =
-          "the replicas of %s are on %s, whose release cannot show a history. Upgrade one of them";
-      var nodes = partition.replicas().stream().map(MappedReplica::node).toList();
-      return failedStage(new IllegalArgumentException(text.formatted(partition.id(), nodes)));
-    }
     String idHash = id.isEmpty() ? "" : LoggedIds.of(hash.apply(id));
     Function<ActorRef<HistoryPage>, RaftPartition.Command> request =
         replyTo ->
@@ -79,20 +71,13 @@ record Histories(ActorSystem<?> system, NodeState state, Function<String, Id> ha
                 token.length > 1 ? Long.parseLong(token[1]) : 0,
                 token.length > 2 ? Integer.parseInt(token[2]) : Integer.MAX_VALUE,
                 replyTo);
-    return new Round(routes, partition.id(), idHash, request, able.iterator()).next();
+    return new Round(routes, partition.id(), idHash, request, inTurn.iterator()).next();
   }
 
   /** A split may move the key between two pages. */
   private static boolean isOwnerOrItsParent(PartitionId partition, MappedPartition owner) {
     return partition.equals(owner.id())
         || owner.genesis().origin().filter(it -> it.parent().equals(partition)).isPresent();
-  }
-
-  private boolean hasHistory(MappedReplica replica) {
-    return state.map().nodes().stream()
-        .anyMatch(
-            it ->
-                it.id().equals(replica.node()) && state.releases().reads(it, Feature.KEY_HISTORY));
   }
 
   /** Its steps follow each other. A page that may lag is the last resort. */

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
@@ -30,16 +29,13 @@ import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.Id;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
  * Takes packets to the partitions of one application. Thread-safe.
  *
- * @param hasLevel takes a step towards the format level of packets, and tells whether it is reached
  * @param clusterIsEven answers {@link #isEven} for the whole cluster
  * @param clusterId gives the id of the cluster
- * @param allows tells whether the cluster has the format level of a feature
  * @param named the partition that has all keys, because it was created by name; else null
  * @param outbox wraps the packets for an application with an outbox; else null
  */
@@ -47,20 +43,16 @@ record NodeCarrier(
     ClientEngine engine,
     ExactlyOnceSender sender,
     Routes routes,
-    BooleanSupplier hasLevel,
     BooleanSupplier clusterIsEven,
     Supplier<String> clusterId,
-    Predicate<Feature> allows,
     @Nullable PartitionId named,
     NodePost.@Nullable Wrapping outbox)
     implements Carrier {
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(50);
 
   NodeCarrier with(@Nullable PartitionId only, NodePost.@Nullable Wrapping wrapping) {
-    return new NodeCarrier(
-        engine, sender, routes, hasLevel, clusterIsEven, clusterId, allows, only, wrapping);
+    return new NodeCarrier(engine, sender, routes, clusterIsEven, clusterId, only, wrapping);
   }
 
   @Override
@@ -105,8 +97,6 @@ record NodeCarrier(
   CompletionStage<List<Letter>> read(@Nullable MappedPartition partition, Packet query) {
     if (partition == null) {
       return declined(RejectCause.PARTITION_REMOVED);
-    } else if (outbox == null && !hasLevel.getAsBoolean()) {
-      return declined(RejectCause.LEVEL_NOT_RAISED);
     }
     byte[] bytes = outbox == null ? query.encode() : outbox.query().apply(query.encode());
     return engine
@@ -150,18 +140,9 @@ record NodeCarrier(
 
   @Override
   public CompletionStage<Integer> propose(String key, Body body) {
-    return propose(key, body, DEADLINE);
-  }
 
-  private CompletionStage<Integer> propose(String key, Body body, Duration forLevel) {
     Packet packet = Objects.requireNonNull(body.packet());
-    if (!hasLevel.getAsBoolean()) {
-      return forLevel.isNegative()
-          ? declined(RejectCause.LEVEL_NOT_RAISED)
-          : CompletableFuture.supplyAsync(
-                  () -> forLevel.minus(LOOK), engine.process().delayed(LOOK))
-              .thenCompose(left -> propose(key, body, left));
-    } else if (outbox != null) {
+    if (outbox != null) {
       return engine
           .propose(keys(), keys().position(key), outbox.command().apply(packet.encode()), DEADLINE)
           .thenApply(

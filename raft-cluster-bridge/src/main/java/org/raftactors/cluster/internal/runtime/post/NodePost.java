@@ -29,11 +29,8 @@ import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.client.ApplicationRoutes;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.LevelRequest;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
-import org.raftactors.cluster.internal.map.system.NodeStanding;
-import org.raftactors.cluster.internal.runtime.state.LevelGate;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.post.Carrier;
@@ -43,8 +40,6 @@ import org.raftactors.internal.commands.recording.Suspension;
 import org.raftactors.internal.core.once.Id;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
-import org.raftactors.internal.support.pekko.OwnActors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +63,6 @@ public final class NodePost {
   private final Semaphore openHistories = new Semaphore(MOST_HISTORIES);
   private final Map<Optional<String>, NodeCarrier> carriers = new ConcurrentHashMap<>();
   private final long heaviestQuery;
-  private final Supplier<CompletionStage<Boolean>> controls;
 
   /** By the names of the application and of the relay. */
   private final Map<Optional<String>, Map<String, Wrapping>> outboxes = new ConcurrentHashMap<>();
@@ -91,9 +85,6 @@ public final class NodePost {
     this.state = state;
     this.host = host;
     this.engines = engines;
-    this.controls =
-        () ->
-            new LevelRequest(host, system, Feature.PAIR_CONTROLS.level(), host.deadline()).begin();
     this.heaviestQuery =
         Math.min(
             Letter.MAX_WEIGHT,
@@ -101,13 +92,6 @@ public final class NodePost {
     this.audit = new Audit(system, state, this::audited, commands, changes);
     Posts.get(system).carryBy(this::carrierOf);
     var unused = state.started().thenRun(audit::runIfUneven);
-    state.listen(
-        OwnActors.executor(system),
-        (before, after) -> {
-          if (!before.allows(Feature.KEY_MESSAGES) && after.allows(Feature.KEY_MESSAGES)) {
-            audit.runIfUneven();
-          }
-        });
   }
 
   /** Lets audits and repairs reach the outbox of an application. */
@@ -122,7 +106,6 @@ public final class NodePost {
     if (!replica.clusterId().equals(state.clusterId())) {
       return null;
     }
-    state.releases().gate().dataNeeds(Feature.KEY_MESSAGES);
     PartitionId id = replica.partition();
     // After a start, a replica may run by another node's map. A partition in neither map has ended.
     return Optional.ofNullable(state.map().partition(id))
@@ -148,28 +131,15 @@ public final class NodePost {
     Routes own =
         application.<Routes>map(name -> new ApplicationRoutes(host, name)).orElse(host.routes());
     ClientEngine engine = engines.apply(own);
-    LevelGate gate = state.releases().gate();
     return new NodeCarrier(
-        engine,
-        engine.sender(gate, false),
-        own,
-        () ->
-            state.map().allows(Feature.KEY_MESSAGES)
-                || (gate.request(Feature.KEY_MESSAGES) && state.map().allows(Feature.KEY_MESSAGES)),
-        state::isEven,
-        state::clusterId,
-        feature -> state.map().allows(feature),
-        null,
-        null);
+        engine, engine.sender(false), own, state::isEven, state::clusterId, null, null);
   }
 
-  /**
-   * Returns the ways to the pairs of a partition. Only a cluster at the level has pairs in rows.
-   */
+  /** Returns the ways to the pairs of a partition. */
   private List<Pairs> pairsOf(MappedPartition partition) {
     NodeCarrier carrier = carrierOf(partition);
     return Stream.concat(
-            Stream.of(carrier).filter(ofRows -> state.map().allows(Feature.KEY_MESSAGES)),
+            Stream.of(carrier),
             outboxes.getOrDefault(partition.application(), Map.of()).values().stream()
                 .map(outbox -> carrier.with(carrier.named(), outbox)))
         .map(each -> new Pairs(each, heaviestQuery))
@@ -191,7 +161,7 @@ public final class NodePost {
     return audit;
   }
 
-  /** See {@link Packet.Kind#ROWS}. A look must not raise the format level, which never falls. */
+  /** See {@link Packet.Kind#ROWS}. */
   public CompletionStage<ReadResult.Answered<List<Letter>>> rows(
       String key, Optional<PartitionId> in, String page) {
     var partitions = state.routingMap().partitions();
@@ -199,18 +169,10 @@ public final class NodePost {
     if (home == null) {
       return CompletableFuture.failedStage(state.noSuchPartition(in.orElseThrow()));
     }
-    for (var node : state.map().nodes()) {
-      if (state.releases().wasHeard(node.id())
-          && node.standing() != NodeStanding.GONE
-          && !state.releases().reads(node, Feature.ROWS_OF_KEYS)) {
-        String text = node.id() + " runs a release that cannot show rows. Upgrade it first";
-        return CompletableFuture.failedStage(new IllegalArgumentException(text));
-      }
-    }
     return carrierOf(home).rows(key, page);
   }
 
-  /** See {@link Histories#read}. It needs no format level. */
+  /** See {@link Histories#read}. */
   public CompletionStage<KeyHistory> history(
       String key, Optional<PartitionId> in, String id, String page) {
     var partitions = state.routingMap().partitions();
@@ -234,7 +196,7 @@ public final class NodePost {
     } else if (grant.isNegative() || grant.compareTo(Suspension.REMEMBERED) > 0) {
       String text = "the granted time is " + grant.toSeconds() + " s, but must be from 0 to 1 hour";
       return CompletableFuture.failedStage(new IllegalArgumentException(text));
-    } else if (!state.map().allows(Feature.SUSPENDED_KEYS)) {
+    } else if (!state.isMapped()) {
       return nothingFound();
     }
     NodeCarrier carrier = carrierOf(home);
@@ -265,12 +227,12 @@ public final class NodePost {
 
   /** See {@link Pairs#drop}. */
   public CompletionStage<Boolean> drop(StalledPair pair) {
-    return repair(pair, (pairs, it) -> pairs.drop(it, controls), "dropped");
+    return repair(pair, Pairs::drop, "dropped");
   }
 
   /** See {@link Pairs#hold}. */
   public CompletionStage<Boolean> hold(StalledPair pair) {
-    return repair(pair, (pairs, it) -> pairs.hold(it, controls), "held back");
+    return repair(pair, Pairs::hold, "held back");
   }
 
   private CompletionStage<Boolean> repair(

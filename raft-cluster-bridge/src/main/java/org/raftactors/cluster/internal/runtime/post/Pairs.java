@@ -22,7 +22,6 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 
 /** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */
 record Pairs(NodeCarrier carrier, long heaviestQuery) {
@@ -101,10 +100,8 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     return mayForget(mark) && next.mayBeForgottenBy(mark) && !carrier.mayReopen(next, mark);
   }
 
-  /** A mark with a stage proves the format level, even if this node has yet to learn it. */
   private boolean mayForget(Letter mark) {
-    return !mark.isLive()
-        || (carrier.outbox() == null && carrier.allows().test(Feature.FORGOTTEN_PAIRS));
+    return !mark.isLive() || carrier.outbox() == null;
   }
 
   private CompletionStage<List<Letter>> keep(
@@ -313,10 +310,9 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    * Drops a letter, or finishes its drop. The target notes the drop before the sender deletes the
    * letter, so a retry finds out what has happened.
    *
-   * @param level asks for the format level at which an outbox notes drops
    * @return false if the letter is not known to be dropped
    */
-  CompletionStage<Boolean> drop(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
+  CompletionStage<Boolean> drop(StalledPair pair) {
     return standing(pair)
         .thenCompose(
             now -> {
@@ -337,25 +333,18 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     ? resume(now.mark).thenApply(done -> earlier)
                     : completedStage(earlier);
               }
-              return (carrier.outbox() == null ? completedStage(true) : level.get())
-                  .thenCompose(
-                      canNote ->
-                          isInDoubt(now.mark, now.next)
-                              ? afterDropInDoubt(now.next)
-                              : completedStage(afterDrop(now, canNote)))
+              return (isInDoubt(now.mark, now.next)
+                      ? afterDropInDoubt(now.next)
+                      : completedStage(afterDrop(now)))
                   .thenCompose(wanted -> reset(now.mark, wanted))
-                  .thenCompose(done -> done ? resume(now.next.dropped()) : drop(pair, level));
+                  .thenCompose(done -> done ? resume(now.next.dropped()) : drop(pair));
             });
   }
 
   /** The target keeps a higher number, so that the operator also decides on the later letters. */
-  private Letter afterDrop(Standing now, boolean canNote) {
+  private Letter afterDrop(Standing now) {
     if (!now.reusesNumber() || isLastMisfitOfAnOutbox(now)) {
-      return canNote && carrier.outbox() != null ? now.next.noting(now.next) : now.next.dropped();
-    } else if (!canNote) {
-      throw new IllegalArgumentException(
-          "nothing was dropped, because a node runs an earlier release, whose outbox cannot note"
-              + " the drop. Upgrade that node, or send this request to it");
+      return carrier.outbox() != null ? now.next.noting(now.next) : now.next.dropped();
     }
     return now.mark.noting(now.next);
   }
@@ -382,22 +371,11 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    * Holds back the letters that a pair sends from now on. Gives false if the pair has no mark at
    * its sender, and is no forgotten pair of two keys with rows.
    */
-  CompletionStage<Boolean> hold(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
-    Kind kind = carrier.allows().test(Feature.IDLE_PAIRS) ? Kind.HOLD_FORGOTTEN : Kind.HOLD;
-    Body hold = Body.carrying(kind, List.of(Letter.none(pair.from(), pair.to())));
+  CompletionStage<Boolean> hold(StalledPair pair) {
+    Body hold = Body.carrying(Kind.HOLD_FORGOTTEN, List.of(Letter.none(pair.from(), pair.to())));
     return carrier.outbox() != null
         ? completedStage(false)
-        : level
-            .get()
-            .thenCompose(
-                allowed -> {
-                  if (!allowed) {
-                    throw new IllegalArgumentException(
-                        "nothing is held, because a node runs an earlier release. Upgrade it"
-                            + " first");
-                  }
-                  return kind == Kind.HOLD ? completedStage(true) : hasMarkOrTargetWithRows(pair);
-                })
+        : hasMarkOrTargetWithRows(pair)
             .thenCompose(
                 isKnown ->
                     isKnown ? carrier.propose(pair.from(), hold) : completedStage(Post.MISFIT))

@@ -50,12 +50,11 @@ final class Contacts {
   /**
    * The way to a node.
    *
-   * @param plain true if the node runs a release without cluster paths
    * @param rank of two nodes, the node with the lower rank is asked first
    * @param session changes when the node is heard again after a silence
    * @param applications the named applications that the node is known to run
    */
-  record Way(Place place, boolean plain, int rank, long session, List<String> applications) {
+  record Way(Place place, int rank, long session, List<String> applications) {
     boolean isWell() {
       return rank < 1 << 16;
     }
@@ -272,12 +271,12 @@ final class Contacts {
       Contact contact = own.getValue();
       Heard heard = Objects.requireNonNull(contact.heard);
       int rank = (heard.unwell() ? 1 << 16 : 0) + preference(own.getKey());
-      return new Way(own.getKey(), false, rank, contact.session, heard.applications());
+      return new Way(own.getKey(), rank, contact.session, heard.applications());
     } else if (detour != null) {
       Place place = new Place(detour.host(), detour.port());
-      return new Way(place, detour.plain(), (2 << 16) + preference(place), -1, List.of());
+      return new Way(place, (2 << 16) + preference(place), -1, List.of());
     }
-    return new Way(mapped(node), false, (3 << 16) + preference(mapped(node)), -1, List.of());
+    return new Way(mapped(node), (3 << 16) + preference(mapped(node)), -1, List.of());
   }
 
   private Map.@Nullable Entry<Place, Contact> own(NodeId node) {
@@ -357,8 +356,7 @@ final class Contacts {
     boolean ignores = round - contact.identifiedIn < SILENT && contact.ignoredProbes >= SILENT;
     return Optional.of(
         ignores
-            ? "is a node that ignores clients without a replica, because it is still starting or"
-                + " runs release 0.1.0 or 0.2.0 (then upgrade it to 0.3.0 or later)"
+            ? "is a node that ignores clients without a replica, because it is still starting"
             : "does not answer");
   }
 }

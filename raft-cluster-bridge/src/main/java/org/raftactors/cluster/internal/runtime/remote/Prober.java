@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.discovery.ContactPoints;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -34,6 +33,7 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.KeyTraffic;
 import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * unasked.
  *
  * <p>A replica that refuses a request because of a split or merge makes the actor probe at once.
- * The actor also asks a node to raise the format level when a request needs that, and reports a
- * sample of the clients' keys, so that their requests count for automatic splits and merges.
+ * The actor also reports a sample of the clients' keys, so that their requests count for automatic
+ * splits and merges.
  */
 final class Prober extends AbstractBehavior<Object> {
 
@@ -61,25 +61,14 @@ final class Prober extends AbstractBehavior<Object> {
     HURRY,
     /** Allows the next early probes. */
     RESTED,
-    /** Asks a node for the level of sessions and tickets. */
-    RAISE,
-    /** Asks a node for the level of request ids and timers. */
-    RAISE_FOR_OWNERS,
     /** Says that a lookup of contact points has ended. */
     DISCOVERED,
     STOP
   }
 
-  /** Asks a node for a format level that all nodes read. */
-  record Wanted(int level) {}
-
   /** The receiver of what the actor finds out. Its methods must be quick. */
   interface Listener {
     void mapChanged();
-
-    void permitted(MapMessage.Permission permission);
-
-    void allNodesRead(int level);
 
     void wasRestored(String cluster);
 
@@ -163,10 +152,8 @@ final class Prober extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessageEquals(Signal.STOP, Behaviors::stopped)
         .onMessage(Signal.class, signal -> handle(signal, this::onSignal))
-        .onMessage(Wanted.class, wanted -> handle(wanted, this::onWanted))
         .onMessage(Introduction.class, heard -> handle(heard, this::onIntroduction))
         .onMessage(MapMessage.Part.class, part -> handle(part, this::onPart))
-        .onMessage(MapMessage.Permission.class, answer -> handle(answer, this::onPermission))
         .onMessage(ActorIdentity.class, identity -> handle(identity, this::onIdentity))
         .build();
   }
@@ -189,15 +176,7 @@ final class Prober extends AbstractBehavior<Object> {
           hurry();
         }
       }
-      default -> tellOneNode(new MapMessage.Raise(cluster(), signal != Signal.RAISE, self, 0));
-    }
-  }
-
-  /** Many callers may wait for the level, so their questions are as rare as early probes. */
-  private void onWanted(Wanted wanted) {
-    if (!hurried) {
-      tellOneNode(new MapMessage.Raise(cluster(), false, self, wanted.level()));
-      hurry();
+      case STOP -> throw new IllegalStateException("a stop is handled before the other signals");
     }
   }
 
@@ -291,15 +270,11 @@ final class Prober extends AbstractBehavior<Object> {
       HostCluster.warningsOfClient(getContext().getSystem().settings().config()).forEach(LOG::warn);
     }
     routes.clusterIds = node.lineage();
-    listener.allNodesRead(node.reachableLevel());
     if (node.restored()) {
       listener.wasRestored(cluster());
     }
     routes.noteNamedTypes(node.namedTypes());
     routes.follow(routes.map(), contacts);
-    if (place.equals(contacts.answering().get(0))) {
-      routes.refuseParts(node.refusalOfParts().map(Prober::refusalOfParts));
-    }
     if (node.maxEntryBytes() != settings.maxEntryBytes()) {
       log.warn(
           "raft-actors.partition.max-entry-bytes is {} in this client, but {} on node {}: it"
@@ -315,28 +290,24 @@ final class Prober extends AbstractBehavior<Object> {
     }
   }
 
-  private static RejectCause refusalOfParts(String code) {
-    RejectCause older = RejectCause.TOO_LARGE_FOR_OLDER_RELEASE;
-    return code.equals(older.code()) ? older : RejectCause.LEVEL_NOT_RAISED;
-  }
-
   private void onPart(MapMessage.Part part) {
     Optional<ClusterMap> whole = transfer.add(part, cluster(), version());
     fetching = transfer.isOpen();
-    if (whole.isPresent() && whole.get().version() > version()) {
+    if (whole.isPresent() && whole.get().level() < FormatLevel.BASE) {
+      // The client's requests have the formats of that level. A new cluster has it in a moment.
+      if (whole.get().version() > 0) {
+        log.warn(
+            "this client waits until cluster {} has format level {}. If its nodes run an earlier"
+                + " release, upgrade them to 0.8.0, and run `raft-admin raise-level 8`",
+            cluster(),
+            FormatLevel.BASE);
+      }
+    } else if (whole.isPresent() && whole.get().version() > version()) {
       if (!routes.isStarted()) {
         LOG.info("this client without a replica uses cluster {}", cluster());
       }
       routes.follow(whole.get(), contacts);
       listener.mapChanged();
-    }
-  }
-
-  /** The level that the node has raised is in a newer map. */
-  private void onPermission(MapMessage.Permission permission) {
-    listener.permitted(permission);
-    if (permission.refusal().isEmpty()) {
-      hurry();
     }
   }
 

@@ -21,7 +21,6 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.internal.client.ClientEngine;
-import org.raftactors.cluster.internal.client.Gates;
 import org.raftactors.cluster.internal.client.routing.BatchReplies;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -30,9 +29,7 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
 import org.raftactors.cluster.internal.runtime.remote.Prober.Signal;
-import org.raftactors.cluster.internal.runtime.state.MapMessage;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.security.NodeSecurity;
@@ -55,8 +52,6 @@ public final class RemoteCluster {
   private final RemoteRoutes routes;
   private final Set<ClientEngine> engines;
   private final ClientEngine ownEngine;
-  private final RemoteGate gate;
-  private final RemoteGate gateForOwners;
   private final ActorRef<Object> prober;
   private final CompletableFuture<String> replaced = new CompletableFuture<>();
 
@@ -64,7 +59,6 @@ public final class RemoteCluster {
   private final Map<PartitionId, CompletableFuture<?>> doubts = new ConcurrentHashMap<>();
 
   private volatile @Nullable End end;
-  private volatile int reachableLevel;
   volatile Optional<String> restored = Optional.empty();
 
   /** Begins to look for the cluster. */
@@ -76,8 +70,6 @@ public final class RemoteCluster {
     this.routes = new RemoteRoutes(system, settings.nodes());
     this.engines = process.newWeakSet();
     this.ownEngine = newEngine(routes);
-    this.gate = new RemoteGate(false, routes::map, process::nanoTime, this::askForLevel);
-    this.gateForOwners = new RemoteGate(true, routes::map, process::nanoTime, this::askForLevel);
     NodeSecurity.get(system).tls().ifPresent(tls -> tls.expect(routes));
     this.prober =
         system.systemActorOf(
@@ -91,31 +83,8 @@ public final class RemoteCluster {
             });
   }
 
-  private void askForLevel(boolean owners) {
-    prober.tell(owners ? Signal.RAISE_FOR_OWNERS : Signal.RAISE);
-  }
-
-  /** Asks a node to raise the format level, and returns false if waiting for it is of no use. */
-  public boolean askFor(int level) {
-    if (end != null) {
-      return false;
-    } else if (!routes.isStarted()) {
-      return true;
-    } else if (level > Feature.LAST_AUTOMATIC_LEVEL) {
-      return routes.map().level() >= level;
-    } else if (reachableLevel < level) {
-      return false;
-    }
-    prober.tell(new Prober.Wanted(level));
-    return true;
-  }
-
   public RemoteRoutes routes() {
     return routes;
-  }
-
-  public Gates gates() {
-    return new Gates(gate, gateForOwners, this::askFor);
   }
 
   /** Completes with the reason after the clients have stopped because of another cluster. */
@@ -270,16 +239,6 @@ public final class RemoteCluster {
     @Override
     public void mapChanged() {
       List.copyOf(engines).forEach(ClientEngine::mapChanged);
-    }
-
-    @Override
-    public void permitted(MapMessage.Permission permission) {
-      (permission.owners() ? gateForOwners : gate).answered(permission);
-    }
-
-    @Override
-    public void allNodesRead(int level) {
-      reachableLevel = level;
     }
 
     @Override

@@ -10,7 +10,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.internal.client.ClientHost;
-import org.raftactors.cluster.internal.client.Gates;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -71,9 +70,9 @@ public final class RemoteHost implements ClientHost, Routes {
     }
     String text =
         ("this client or stream would address the main application, but its codecs fit the named"
-             + " application '%s'. Pass the NamedApplication to RaftRemote.client or"
-             + " RaftRemote.streams, or use RaftRemote.mainClient or RaftRemote.mainStreams for the"
-             + " main application")
+                + " application '%s'. Pass the NamedApplication to RaftRemote.client or"
+                + " RaftRemote.streams, or use RaftRemote.mainClient or RaftRemote.mainStreams for the"
+                + " main application")
             .formatted(name);
     if (!logged.getAndSet(true)) {
       LOG.error("{}", text);
@@ -127,11 +126,6 @@ public final class RemoteHost implements ClientHost, Routes {
   }
 
   @Override
-  public Optional<RejectCause> refusalOfParts() {
-    return routes.refusalOfParts();
-  }
-
-  @Override
   public Routes routes() {
     return this;
   }
@@ -149,11 +143,6 @@ public final class RemoteHost implements ClientHost, Routes {
   @Override
   public IllegalArgumentException noSuchPartition(PartitionId partition) {
     return cluster.noSuchPartition(partition);
-  }
-
-  @Override
-  public Gates gates() {
-    return cluster.gates();
   }
 
   @Override

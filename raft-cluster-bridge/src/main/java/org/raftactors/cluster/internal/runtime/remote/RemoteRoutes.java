@@ -63,7 +63,6 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   private volatile View view;
   private volatile BooleanSupplier isOpen = () -> true;
   volatile List<String> clusterIds = List.of();
-  private volatile Optional<RejectCause> refusalOfParts = Optional.empty();
 
   /** Begins without routes. */
   public RemoteRoutes(ActorSystem<?> system, Roster configured) {
@@ -105,10 +104,6 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     isOpen = condition;
   }
 
-  void refuseParts(Optional<RejectCause> cause) {
-    refusalOfParts = cause;
-  }
-
   /** Returns the id of the cluster, which is known once {@link #isStarted} is true. */
   public String clusterId() {
     return view.cluster();
@@ -132,11 +127,6 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   @Override
   public boolean isHere(MappedPartition partition) {
     return false;
-  }
-
-  @Override
-  public Optional<RejectCause> refusalOfParts() {
-    return map().level() > 0 ? Optional.empty() : refusalOfParts;
   }
 
   /** Called for each proposal, so it allocates nothing. */
@@ -229,7 +219,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     for (MappedReplica replica : partition.replicas()) {
       Way way = now.ways().get(replica.node());
       if (way != null) {
-        String root = way.plain() ? "/system" : ClusterPath.of(now.cluster(), replica.node());
+        String root = ClusterPath.of(now.cluster(), replica.node());
         String name = nameOf(now, partition, replica.id());
         references.put(
             replica.id(),

@@ -34,8 +34,7 @@ import org.raftactors.internal.network.remoting.RequestRelay;
  * started, its configured address is used, and otherwise the address in the cluster's map.
  *
  * <p>An address does not prove who is there, so references lead along the receiver's {@link
- * ClusterPath}, which no other process has. Releases 0.1.0 and 0.2.0 lack that path. A node of
- * these releases is sent requests by the plain path, but only while its hellos keep arriving.
+ * ClusterPath}, which no other process has.
  *
  * <p>Code that gets its references from this class needs no check of its own. Other messages name
  * their cluster themselves. Hellos and the messages of a join name their cluster, node and store,
@@ -149,16 +148,8 @@ public final class Addresses {
 
   /** The same for one of the {@link #nodes}. */
   public <T> ActorRef<T> service(RosterNode node, String name) {
-    return resolve(node, sightings.isRecent(node.id()), name);
-  }
-
-  /** Uses the plain path only if that is allowed, and the node has no other. */
-  private <T> ActorRef<T> resolve(RosterNode node, boolean mayBePlain, String name) {
     Member own = member;
-    String root =
-        own == null || (mayBePlain && sightings.lacksClusterPath(node.id()))
-            ? "/system"
-            : ClusterPath.of(own.cluster().clusterId(), node.id());
+    String root = own == null ? "/system" : ClusterPath.of(own.cluster().clusterId(), node.id());
     return ActorRefResolver.get(system).resolveActorRef(of(node) + root + "/" + name);
   }
 
@@ -258,24 +249,15 @@ public final class Addresses {
     return service(node, path(partition, replica));
   }
 
-  /**
-   * The same for the other replicas of its partition. Their messages name the cluster themselves,
-   * so a late hello of an earlier release need not interrupt them.
-   */
-  ActorRef<RaftPartition.Command> peer(
-      MappedNode node, MappedPartition partition, ReplicaId replica) {
-    return resolve(locate(node), true, path(partition, replica));
-  }
-
   private String path(MappedPartition partition, ReplicaId replica) {
     Member own = member;
     return NODE + "/" + name(partition, replica) + (own == null ? "" : own.cluster().nameSuffix());
   }
 
   /**
-   * The name of a replica's actor below that of the node. Those of the first members are as in the
-   * first release. No two replicas have the same name on a node. The same replica may be spawned
-   * again after a turn of its successor or predecessor, which its {@link ClusterPath} allows for.
+   * The name of a replica's actor below that of the node. No two replicas have the same name on a
+   * node. The same replica may be spawned again after a turn of its successor or predecessor, which
+   * its {@link ClusterPath} allows for.
    */
   public static String name(MappedPartition partition, ReplicaId replica) {
     String name = REPLICA_PREFIX + partition.id().value();

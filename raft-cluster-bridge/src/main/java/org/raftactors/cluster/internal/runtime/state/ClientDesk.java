@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.RejectCause;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
@@ -96,7 +94,6 @@ final class ClientDesk {
             && !state.refused().isDone();
     ClusterMap map = state.decided();
     Presence presence = state.presence();
-    Releases releases = state.releases();
     return new Introduction(
         presence.self().value(),
         serves ? addresses.lineage() : List.of(),
@@ -104,10 +101,8 @@ final class ClientDesk {
         detours(map),
         List.copyOf(presence.announcements().of(presence.self()).orElse(Map.of()).keySet()),
         presence.announcements().ownTypes(),
-        releases.withoutParts(map).map(releases::refusalOfParts).map(RejectCause::code),
         maxEntryBytes,
         courier,
-        releases.gate().reachable(state.map()),
         !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
             || state.isStopping()
             || presence.conditions().isStopping(presence.self()),
@@ -132,7 +127,7 @@ final class ClientDesk {
       if (node.standing() != NodeStanding.GONE
           && !addresses.sightings().isRecent(node.id())
           && !at.equals(Addresses.mapped(node))) {
-        guesses.add(new Detour(node.id().value(), at.host(), at.port(), false));
+        guesses.add(new Detour(node.id().value(), at.host(), at.port()));
       }
     }
     return guesses;
@@ -144,31 +139,12 @@ final class ClientDesk {
     for (MappedNode node : map.nodes()) {
       if (sightings.isRecent(node.id())) {
         RosterNode at = addresses.locate(node);
-        boolean plain = sightings.lacksClusterPath(node.id());
-        if (plain || !at.equals(Addresses.mapped(node))) {
-          detours.add(new Detour(node.id().value(), at.host(), at.port(), plain));
+        if (!at.equals(Addresses.mapped(node))) {
+          detours.add(new Detour(node.id().value(), at.host(), at.port()));
         }
       }
     }
     return detours;
-  }
-
-  void raise(MapMessage.Raise request) {
-    if (!request.cluster().equals(state.clusterId())) {
-      return;
-    }
-    LevelGate levels = state.releases().gate();
-    if (request.level() > 0) {
-      levels.askFor(request.level());
-    } else {
-      ExactlyOnceGate gate = request.owners() ? levels.forOwners() : levels;
-      boolean open = gate.isOpen() && !gate.admitsOwners();
-      request
-          .replyTo()
-          .tell(
-              new MapMessage.Permission(
-                  request.owners(), open, open ? Optional.empty() : gate.ask()));
-    }
   }
 
   void count(MapMessage.Load load) {

@@ -104,9 +104,7 @@ public final class DeferredReplicas {
 
   /** The voters on nodes that are heard, in turn. */
   public List<MappedReplica> candidatesOf(MappedPartition partition) {
-    return inTurn(
-        partition,
-        node -> state.presence().isPresent(node) && !state.releases().isFirstRelease(node));
+    return inTurn(partition, state.presence()::isPresent);
   }
 
   /** The voters on some nodes. Those that may lead take turns at being first. */

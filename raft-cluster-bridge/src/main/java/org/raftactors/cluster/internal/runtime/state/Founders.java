@@ -7,14 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /**
  * Chooses the format level of a cluster's first map. If this process has seen the cluster begin
  * empty, and each initial node has made an offer in its hellos, it is the highest level that all of
- * them read. Otherwise it is 0, which suits every release. Nothing is durable, so a node that
- * restarts before the first map exists chooses 0, too. Written by the node's actor, and read by any
- * thread.
+ * them read. Otherwise it is 0, from where the cluster rises by itself. Nothing is durable, so a
+ * node that restarts before the first map exists chooses 0, too. Written by the node's actor, and
+ * read by any thread.
  */
 public final class Founders {
 
@@ -28,10 +28,7 @@ public final class Founders {
   public void heard(NodeCommand.Hello hello) {
     offers.merge(
         hello.greeting().from(),
-        hello
-            .foundingZone()
-            .filter(any -> Feature.FOUNDING_LEVEL.isIn(hello.level()))
-            .map(zone -> new Offer(zone, hello.level())),
+        hello.foundingZone().map(zone -> new Offer(zone, hello.level())),
         (earlier, now) -> earlier.flatMap(first -> now.map(last -> lower(first, last))));
   }
 
@@ -41,13 +38,14 @@ public final class Founders {
   }
 
   /** Notes that the cluster has just begun without a backup, and this node's own offer. */
-  public void beganEmpty(String self, Optional<String> foundingZone) {
-    offers.put(self, foundingZone.map(zone -> new Offer(zone, Feature.NEWEST_LEVEL)));
+  public void beganEmpty(String self, String zone) {
+    offers.put(self, Optional.of(new Offer(zone, FormatLevel.NEWEST)));
   }
 
-  /** Returns the level of a decided map, or else the level that this node would found it with. */
+  /** Returns the level of the data that replicas may write under a map. */
   public int level(ClusterMap map) {
-    return map.version() == 0 ? command(map).level().orElse(map.level()) : map.level();
+    int mapped = map.version() == 0 ? command(map).level().orElse(map.level()) : map.level();
+    return Math.max(FormatLevel.BASE, mapped);
   }
 
   /** Zones enter the map together with the levels, because replicas may move from then on. */

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,7 +21,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
 import org.raftactors.cluster.internal.runtime.state.NotChangedException.Obstacle;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -63,7 +62,7 @@ public final class MapChanges {
   }
 
   /**
-   * Changes the map.
+   * Changes the map. This waits until the map {@linkplain ClusterMap#isCurrent is current}.
    *
    * @param change gives the command for a map; empty if that is as it should be
    * @param within time for all attempts
@@ -73,7 +72,13 @@ public final class MapChanges {
    */
   public CompletionStage<SystemAnswer> change(
       Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
-    return new Request(change, within, true).attempt();
+    return new Request(change, within, true, FormatLevel.BASE).attempt();
+  }
+
+  /** The same for the steps that make the map current. */
+  public CompletionStage<SystemAnswer> changeAtAnyLevel(
+      Function<ClusterMap, Optional<SystemCommand>> change, Duration within) {
+    return new Request(change, within, true, 0).attempt();
   }
 
   /**
@@ -82,7 +87,7 @@ public final class MapChanges {
    */
   public CompletionStage<SystemAnswer> changeOnce(
       Function<ClusterMap, SystemCommand> change, Duration within) {
-    return new Request(change.andThen(Optional::of), within, false).attempt();
+    return new Request(change.andThen(Optional::of), within, false, FormatLevel.BASE).attempt();
   }
 
   /** A map with all changes that were decided before this call. Fails as {@link #change} does. */
@@ -92,19 +97,15 @@ public final class MapChanges {
 
   /**
    * Waits until the {@linkplain NodeState#routingMap map for requests} lacks no partition, or
-   * fails. While the system partition does not answer, any decided map must do that allows a
-   * feature. By another map, a node that is cut off would deny that the feature is in use.
+   * fails. While the system partition does not answer, any decided map must do.
    */
-  public CompletionStage<?> awaitRoutingMap(Feature feature) {
+  public CompletionStage<?> awaitRoutingMap() {
     long end = process.nanoTime() + TO_BORROW.toNanos();
-    boolean allows = state.routingMap().allows(feature);
-    return compare(state.routingMap(), allows ? LAST_ATTEMPT : TO_BORROW)
+    return compare(state.routingMap(), LAST_ATTEMPT)
         .thenCompose(
             it -> {
               long version = it.orElse(null) instanceof SystemAnswer.Stale old ? old.version() : 1;
-              return it.isPresent() || allows
-                  ? known(state::routingMap, Math.max(1, version), end)
-                  : CompletableFuture.completedStage(false);
+              return known(state::routingMap, Math.max(1, version), end);
             })
         .thenAccept(
             isKnown -> {
@@ -130,15 +131,10 @@ public final class MapChanges {
     return SystemMachine.CODECS.result().decode(bytes, 0, bytes.length);
   }
 
-  /**
-   * Raises the level of the cluster, unless it is that high. Fails as {@link #change} does.
-   *
-   * @param features those that need it, for the refusal that names older nodes
-   */
-  public CompletionStage<SystemAnswer> raise(int level, String features, Duration within) {
+  /** Raises the level of the cluster, unless it is that high. Fails as {@link #change} does. */
+  public CompletionStage<SystemAnswer> raise(int level, Duration within) {
     ClusterMap map = state.map();
-    LevelGate gate = state.releases().gate();
-    Optional<String> refusal = gate.refusal(map, map.version() > 0, level, features);
+    Optional<String> refusal = state.levels().refusal(map, level).filter(any -> map.version() > 0);
     if (map.level() >= level) {
       return CompletableFuture.completedStage(new SystemAnswer.Done(map.version(), 0));
     } else if (refusal.isPresent()) {
@@ -146,36 +142,12 @@ public final class MapChanges {
           new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
     }
     long began = process.nanoTime();
-    AtomicBoolean lacksAddress = new AtomicBoolean();
-    return change(
-            present -> {
-              Optional<SystemCommand> next = gate.next(present, level);
-              lacksAddress.set(next.filter(MapChanges::putsNodeWithoutAddress).isPresent());
-              return next;
-            },
-            within)
+    return change(present -> state.levels().next(present, level), within)
         .thenCompose(
             step ->
                 step instanceof SystemAnswer.Done
-                    ? raise(level, features, within.minusNanos(process.nanoTime() - began))
-                    : CompletableFuture.completedStage(
-                        lacksAddress.get() ? explained(step) : step));
-  }
-
-  /** A restored map has no addresses, and takes a node's level only together with its address. */
-  private static boolean putsNodeWithoutAddress(SystemCommand step) {
-    return step instanceof SystemCommand.PutNode put && put.node().host().isEmpty();
-  }
-
-  /** Gives the remedy if the rules have found such a node invalid. */
-  private static SystemAnswer explained(SystemAnswer answer) {
-    return answer instanceof SystemAnswer.Refused refused
-            && refused.reason() == SystemAnswer.Reason.INVALID
-        ? new SystemAnswer.Refused(
-            refused.reason(),
-            "a node has not reported its address since the restore or recovery. Try again when all"
-                + " nodes are ready")
-        : answer;
+                    ? raise(level, within.minusNanos(process.nanoTime() - began))
+                    : CompletableFuture.completedStage(step));
   }
 
   /** A command, and the version of the map for which it was made. */
@@ -187,6 +159,7 @@ public final class MapChanges {
     private final long began = process.nanoTime();
     private final long end;
     private final boolean repeatable;
+    private final int lowestLevel;
     private boolean mayBeDone;
 
     /** The last proposal with an unknown outcome. It can take effect until the map has changed. */
@@ -199,10 +172,14 @@ public final class MapChanges {
     private long neededVersion = Long.MIN_VALUE;
 
     Request(
-        Function<ClusterMap, Optional<SystemCommand>> change, Duration within, boolean repeatable) {
+        Function<ClusterMap, Optional<SystemCommand>> change,
+        Duration within,
+        boolean repeatable,
+        int lowestLevel) {
       this.change = change;
       this.end = began + within.toNanos();
       this.repeatable = repeatable;
+      this.lowestLevel = lowestLevel;
     }
 
     CompletionStage<SystemAnswer> attempt() {
@@ -213,7 +190,7 @@ public final class MapChanges {
           || (mayBeDone && !repeatable)) {
         return CompletableFuture.failedStage(
             mayBeDone ? inDoubt() : new NotChangedException(obstacle()));
-      } else if (map.version() < 1) {
+      } else if (map.version() < 1 || map.level() < lowestLevel) {
         return again();
       } else if (doubtful != null && doubtful.version() == map.version()) {
         // The function might now want no change, and its caller would report a false refusal.

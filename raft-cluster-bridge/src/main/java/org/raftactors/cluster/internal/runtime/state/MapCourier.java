@@ -77,7 +77,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
         .onMessage(Fetch.class, this::onFetch)
         .onMessage(Request.class, this::onRequest)
         .onMessage(Part.class, this::onPart)
-        .onMessage(MapMessage.Raise.class, raise -> after(() -> desk.raise(raise)))
+        .onMessage(MapMessage.Raise.class, raise -> this)
         .onMessage(MapMessage.Load.class, load -> after(() -> desk.count(load)))
         .onMessage(AnnounceStop.class, stop -> after(desk::announceStop))
         // The end of a quick stop can overtake that message.

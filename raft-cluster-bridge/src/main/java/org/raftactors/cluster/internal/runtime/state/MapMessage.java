@@ -10,8 +10,7 @@ import org.raftactors.internal.support.monitoring.ProjectionDelays;
 
 /**
  * Messages by which a node, or a client without a replica, fetches the cluster's map from a node, a
- * part at a time. Release 0.2.0 reads only {@link Request} and {@link Part}, so a client sends the
- * other messages only to nodes that have sent it an {@link Introduction}.
+ * part at a time.
  */
 public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppression {
 
@@ -47,18 +46,15 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param namedTypes named applications by the class names of their commands, for the classes that
    *     the main application is known not to use, and by {@link NodeApplications#formatOf}, which
    *     releases up to 0.8.0 neither send nor look up
-   * @param refusalOfParts the code of the cause for which requests must fit a frame of remoting
    * @param maxEntryBytes the largest command that the node accepts
    * @param courier the sender
-   * @param reachableLevel the highest format level that all nodes are known to read; zero from
-   *     release 0.3.0
    * @param unwell true if clients should prefer other nodes, because this node stops or has a bad
    *     disk
-   * @param connected the nodes to which this node relays requests; release 0.3.0 leaves it out
+   * @param connected the nodes to which this node relays requests
    * @param guesses where this node looks for the nodes that it does not hear, if its map has other
-   *     addresses; a client only probes there. Release 0.3.0 leaves it out.
-   * @param restored true if a restore or a recovery has made the cluster; false from release 0.4.0
-   * @param member the node in its Pekko cluster; releases up to 0.5.0 leave it out
+   *     addresses; a client only probes there
+   * @param restored true if a restore or a recovery has made the cluster
+   * @param member the node in its Pekko cluster
    */
   record Introduction(
       String node,
@@ -67,10 +63,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       List<Detour> detours,
       List<String> applications,
       Map<String, String> namedTypes,
-      Optional<String> refusalOfParts,
       long maxEntryBytes,
       ActorRef<MapMessage> courier,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses,
@@ -87,44 +81,18 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    */
   record PekkoMember(long uid, boolean active, boolean listsClient) {}
 
-  /**
-   * A node that was heard just now at another address than the map has, or that runs an earlier
-   * release.
-   *
-   * @param plain true if the node has no {@link ClusterPath}
-   */
-  record Detour(String node, String host, int port, boolean plain) {}
+  /** A node that was heard just now at another address than the map has. */
+  record Detour(String node, String host, int port) {}
 
-  /**
-   * Asks a node to raise the cluster's format level as it would for a client of its own.
-   *
-   * @param owners true for request ids and timers, and false for the other exactly-once requests
-   * @param level zero for exactly-once requests. Otherwise the level that another feature asks for,
-   *     which gets no answer, and is sent only if an {@link Introduction} has called it reachable
-   */
-  record Raise(
-      String cluster,
-      boolean owners,
-      ActorRef<MapMessage> replyTo,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int level)
-      implements MapMessage {}
-
-  /**
-   * The answer to a {@link Raise}.
-   *
-   * @param open true if the node's own clients would send such requests now, without naming their
-   *     keys; otherwise the client waits for a map with a higher level
-   * @param refusal names the nodes that stand in the way
-   */
-  record Permission(boolean owners, boolean open, Optional<String> refusal) implements MapMessage {}
+  /** A client of release 0.8.0 sends this until it has a map. It needs no answer. */
+  record Raise(String cluster) implements MapMessage {}
 
   /**
    * A sample of a client's requests, which counts for automatic splits and merges.
    *
    * @param requests the number of requests since the last sample
    * @param positions the positions of the keys of some of them
-   * @param projection the report of one of the client's projections, which comes without a sample;
-   *     release 0.5.0 ignores it
+   * @param projection the report of one of the client's projections, which comes without a sample
    */
   record Load(
       String cluster,

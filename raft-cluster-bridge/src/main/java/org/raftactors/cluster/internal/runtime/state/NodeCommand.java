@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.support.disk.NodeCondition;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Messages that the actor of a node understands. */
 public sealed interface NodeCommand {
@@ -42,23 +44,23 @@ public sealed interface NodeCommand {
    * @param answer true if it answers another hello, and wants no answer
    * @param greeting identity of the sender
    * @param sight its view of the Pekko cluster; the name is on the wire
-   * @param stores knowledge of the sender about the stores at both ends; earlier versions leave it
+   * @param stores knowledge of the sender about the stores at both ends; release 0.1.0 leaves it
    *     out
    * @param damaged partitions whose replicas at the sender are damaged, if there are any
    * @param map version of the map that the sender goes by, if the cluster has decided on it
-   * @param level the newest durable formats that the sender reads; 0 from releases below level 2
+   * @param level the newest durable formats that the sender reads
    * @param sleep fingerprint of the partitions that sleep at both ends; empty if none ever sleeps
    *     at the sender
    * @param moved the addresses, by node id, at which the sender hears nodes that its map has
-   *     elsewhere. Releases 0.1.0 and 0.2.0 leave this out, which shows that they have no {@link
-   *     ClusterPath}
+   *     elsewhere
    * @param applications the named applications that the sender runs, if there are any, with the
    *     number of partitions that each asks for
-   * @param condition of the sender; releases up to 0.3.0 leave it out
-   * @param intervalMillis the sender's {@code hello-interval}; 0 from releases before 0.4.0
-   * @param signal about the sender's connections; releases up to 0.3.0 leave it out
-   * @param foundingZone the sender's zone, if it offers to begin a new cluster at its newest level;
-   *     releases up to 0.5.0 leave it out
+   * @param condition of the sender
+   * @param intervalMillis the sender's {@code hello-interval}
+   * @param signal about the sender's connections
+   * @param foundingZone the sender's zone, until its cluster has a map
+   * @param raisesLevel true if the sender raises a lower level by itself. Release 0.8.0 does not,
+   *     and leaves this out
    */
   record Hello(
       int version,
@@ -78,7 +80,8 @@ public sealed interface NodeCommand {
       Optional<NodeCondition> condition,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long intervalMillis,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Connections.Signal> signal,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> foundingZone)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> foundingZone,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean raisesLevel)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -102,16 +105,33 @@ public sealed interface NodeCommand {
           stores,
           Optional.empty(),
           Optional.empty(),
-          0,
+          FormatLevel.NEWEST,
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           0,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          true);
     }
   }
+
+  /**
+   * Says that the sender runs this release. A node sends it while it waits for the other nodes
+   * before it opens data of a lower format level, and gets it as an answer.
+   *
+   * @param cluster the id of the sender's cluster
+   * @param from the sender
+   * @param address that of the sender's actor system
+   * @param map the version of the map in the sender's notes, while it waits
+   * @param passed true if the sender knows that all nodes read the level of this release
+   */
+  record Upgrading(String cluster, String from, String address, long map, boolean passed)
+      implements NodeCommand, NodeMessage {}
+
+  /** Ends the wait for the other nodes, and gives the actor its next behavior. */
+  record Become(Behavior<NodeCommand> behavior) implements NodeCommand {}
 
   /**
    * Request of a node that wants to join the cluster of the receiver, until it gets an answer.

@@ -7,11 +7,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
@@ -124,20 +122,6 @@ public final class NodeRoutes implements Routes {
   /** Tells whether a follower on a disk applies new entries soon, which its readers wait for. */
   static boolean keepsUp(DiskVerdict disk) {
     return disk.stores() && !disk.isSlow();
-  }
-
-  @Override
-  public Optional<RejectCause> refusalOfParts() {
-    Releases releases = state.releases();
-    Optional<MappedNode> older = state.isMapped() ? releases.withoutParts(map()) : Optional.empty();
-    older.ifPresent(
-        node ->
-            LOG.warn(
-                "a request that exceeds a frame of remoting is rejected: node {} {} an older"
-                    + " release",
-                node.id(),
-                releases.isFirstRelease(node.id()) ? "runs" : "is silent, and may run"));
-    return older.map(releases::refusalOfParts);
   }
 
   /** A replica that only the map of another node names has not been started. */

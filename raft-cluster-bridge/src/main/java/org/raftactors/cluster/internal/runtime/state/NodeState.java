@@ -24,6 +24,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.bootstrap.RestoredAt;
 import org.raftactors.cluster.internal.map.rollback.StoredReplica;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
@@ -87,7 +88,8 @@ public final class NodeState {
   private final CompletableFuture<Done> released = new CompletableFuture<>();
   private final CompletableFuture<Done> leaving = new CompletableFuture<>();
   private final Presence presence;
-  private final Releases releases;
+  private final LevelGate levels;
+  private volatile Map<Long, RestoredAt> restored = Map.of();
   private final Founders founders = new Founders();
   private final int eagerPartitions;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
@@ -127,7 +129,7 @@ public final class NodeState {
     this.borrowings = new MapListeners(known.map());
     this.listeners = new MapListeners(known.map());
     this.eagerPartitions = settings.eagerPartitions();
-    this.releases = new Releases(settings.self(), process::nanoTime);
+    this.levels = new LevelGate(settings.self());
     this.standstill = new Standstill(process::nanoTime, process::currentTimeMillis);
     this.presence = new Presence(settings.self(), settings.helloInterval(), process::nanoTime);
   }
@@ -446,9 +448,19 @@ public final class NodeState {
     outnumbered = areMore;
   }
 
-  /** The releases that the nodes run. */
-  public Releases releases() {
-    return releases;
+  /** The format levels that the nodes read. */
+  public LevelGate levels() {
+    return levels;
+  }
+
+  /** Notes the states that a backup has brought. Called at each start, before any replica runs. */
+  public void restoredAt(Map<Long, RestoredAt> positions) {
+    restored = Map.copyOf(positions);
+  }
+
+  boolean wasRestoredWithExactlyOnceState(PartitionId partition) {
+    RestoredAt at = restored.get(partition.value());
+    return at != null && at.hosted();
   }
 
   /** Tells whether the cluster has too many partitions to start, or to ask, all of them. */

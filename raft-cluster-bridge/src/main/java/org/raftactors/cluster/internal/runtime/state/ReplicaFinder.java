@@ -5,17 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Lists the replicas of a partition by the node's present map. Nothing is durable; for any thread.
@@ -39,7 +36,7 @@ public final class ReplicaFinder {
 
   /** All replicas; none until the node knows its cluster. */
   public List<ActorRef<RaftPartition.Command>> all(PartitionId partition) {
-    return find(partition, node -> true);
+    return find(partition);
   }
 
   /** Has all replicas on this node started soon, asked or not. */
@@ -57,10 +54,10 @@ public final class ReplicaFinder {
         return List.of(); // a stream learns of a child before the map has it
       }
     }
-    return find(partition, node -> !state.releases().isFirstRelease(node));
+    return find(partition);
   }
 
-  private List<ActorRef<RaftPartition.Command>> find(PartitionId id, Predicate<NodeId> wanted) {
+  private List<ActorRef<RaftPartition.Command>> find(PartitionId id) {
     Presence presence = state.presence();
     if (state.stopped().isDone()) {
       throw new IllegalStateException("node " + presence.self() + " has stopped");
@@ -73,14 +70,13 @@ public final class ReplicaFinder {
     ClusterMap map = state.map();
     MappedPartition partition = map.partitions().get(id);
     if (partition == null) {
-      if (mayBeOld && map.allows(Feature.RESHAPING)) {
+      if (mayBeOld) {
         changes.get().ifPresent(this::confirm);
         return List.of();
       }
       throw state.noSuchPartition(id);
     }
     return partition.replicas().stream()
-        .filter(replica -> wanted.test(replica.node()))
         .sorted(
             Comparator.comparing((MappedReplica replica) -> !routes.isWell(replica))
                 .thenComparing(replica -> !replica.node().equals(presence.self()))

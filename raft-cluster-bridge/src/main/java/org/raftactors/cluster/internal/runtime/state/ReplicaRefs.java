@@ -23,7 +23,6 @@ import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.core.sleep.SleepWatch;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -44,21 +43,15 @@ public final class ReplicaRefs {
   private final Addresses addresses;
   private final NodeState state;
   private final Supplier<ClusterMap> maps;
-  private final boolean forPeers;
   private volatile Made made = new Made(null, 0, Map.of());
 
   /** References from one node, by the map that it goes by. */
   public ReplicaRefs(NodeId self, Addresses addresses, NodeState state) {
-    this(self, addresses, state, state::map, false);
+    this(self, addresses, state, state::map);
   }
 
   private ReplicaRefs(
-      NodeId self,
-      Addresses addresses,
-      NodeState state,
-      Supplier<ClusterMap> maps,
-      boolean forPeers) {
-    this.forPeers = forPeers;
+      NodeId self, Addresses addresses, NodeState state, Supplier<ClusterMap> maps) {
     this.maps = maps;
     this.self = self;
     this.addresses = addresses;
@@ -67,12 +60,7 @@ public final class ReplicaRefs {
 
   /** The references by other maps than the node's own. */
   ReplicaRefs goingBy(Supplier<ClusterMap> others) {
-    return new ReplicaRefs(self, addresses, state, others, forPeers);
-  }
-
-  /** The references for messages between replicas, see {@link Addresses#peer}. */
-  public ReplicaRefs forPeers() {
-    return new ReplicaRefs(self, addresses, state, maps, true);
+    return new ReplicaRefs(self, addresses, state, others);
   }
 
   /** A replica on another node; empty if the map names none of this id. */
@@ -107,7 +95,7 @@ public final class ReplicaRefs {
         other == null || other.node().equals(self) ? null : fetched.node(other.node());
     return partition == null || node == null
         ? find(id, replica)
-        : Optional.of(addresses.peer(node, partition, replica));
+        : Optional.of(addresses.replica(node, partition, replica));
   }
 
   /** The surroundings of this node's replica of a partition. */
@@ -190,29 +178,8 @@ public final class ReplicaRefs {
     }
 
     @Override
-    public boolean allows(Feature feature) {
-      return state.routingMap().allows(feature);
-    }
-
-    @Override
-    public void needs(Feature feature) {
-      state.releases().gate().dataNeeds(feature);
-      state.releases().gate().followData();
-    }
-
-    @Override
     public boolean beganWithExactlyOnceState() {
-      return state.releases().gate().wasRestoredWithExactlyOnceState(partition);
-    }
-
-    @Override
-    public void holdsExactlyOnceState() {
-      state.releases().gate().dataNeeds(Feature.HOSTED_ENTRIES);
-    }
-
-    @Override
-    public void holdsThirdReleaseState() {
-      state.releases().gate().dataNeeds(Feature.KEY_OWNERS);
+      return state.wasRestoredWithExactlyOnceState(partition);
     }
   }
 
@@ -242,12 +209,7 @@ public final class ReplicaRefs {
       for (MappedReplica replica : partition.replicas()) {
         MappedNode node = map.node(replica.node());
         if (node != null && !replica.node().equals(self)) {
-          others.put(
-              replica.id(),
-              Optional.of(
-                  forPeers
-                      ? addresses.peer(node, partition, replica.id())
-                      : addresses.replica(node, partition, replica.id())));
+          others.put(replica.id(), Optional.of(addresses.replica(node, partition, replica.id())));
         }
       }
     }

@@ -13,7 +13,6 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Chooses nodes of the cluster, asks all of them one question at once, and collects the answers.
@@ -34,17 +33,6 @@ public record RollCall(NodeState state, List<MappedNode> nodes) {
   /** Keeps the nodes that meet a condition. */
   public RollCall only(Predicate<MappedNode> condition) {
     return new RollCall(state, nodes.stream().filter(condition).toList());
-  }
-
-  /** Keeps the nodes whose hellos have shown that they have a feature. */
-  public RollCall knownToRead(Feature feature) {
-    Releases releases = state.releases();
-    return only(node -> releases.wasHeard(node.id()) && releases.reads(node, feature));
-  }
-
-  /** Leaves out the nodes of release 0.1.0, and keeps the nodes whose release is not known yet. */
-  public RollCall withoutFirstRelease() {
-    return only(node -> !state.releases().isFirstRelease(node.id()));
   }
 
   /** Asks the chosen nodes, and returns their answers in the order of the nodes. Never fails. */

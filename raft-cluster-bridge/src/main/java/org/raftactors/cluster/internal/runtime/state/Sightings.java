@@ -20,11 +20,10 @@ public final class Sightings {
   /**
    * The last hello of a node.
    *
-   * @param place the address that the hello named; release 0.1.0 names none
-   * @param hasClusterPath false for releases 0.1.0 and 0.2.0, which have no {@link ClusterPath}
+   * @param place the address that the hello named
    * @param silentFor hello intervals since the hello
    */
-  private record Sighting(Optional<RosterNode> place, boolean hasClusterPath, int silentFor) {
+  private record Sighting(Optional<RosterNode> place, int silentFor) {
 
     boolean isRecent() {
       return silentFor <= Presence.MISSED_HELLOS;
@@ -38,7 +37,7 @@ public final class Sightings {
    * Notes a hello. A node is not followed to a new address while it is still heard at the old one:
    * the second process runs on a copy of the node's disk, and must not draw its traffic away.
    */
-  public void heard(NodeId node, Optional<RosterNode> place, boolean hasClusterPath) {
+  public void heard(NodeId node, Optional<RosterNode> place) {
     Sighting before = last.get(node);
     boolean stays = before != null && before.isRecent();
     if (before != null && stays && !before.place().equals(place)) {
@@ -47,8 +46,8 @@ public final class Sightings {
     if (before == null && last.size() >= MOST && !last.values().removeIf(old -> !old.isRecent())) {
       return;
     }
-    last.put(node, new Sighting(place, hasClusterPath, 0));
-    if (before == null || !stays || before.hasClusterPath() != hasClusterPath) {
+    last.put(node, new Sighting(place, 0));
+    if (before == null || !stays) {
       changes.incrementAndGet();
     }
   }
@@ -58,7 +57,7 @@ public final class Sightings {
     last.forEach(
         (node, old) -> {
           if (old.isRecent()) {
-            Sighting older = new Sighting(old.place(), old.hasClusterPath(), old.silentFor() + 1);
+            Sighting older = new Sighting(old.place(), old.silentFor() + 1);
             last.put(node, older);
             if (!older.isRecent()) {
               changes.incrementAndGet();
@@ -77,12 +76,6 @@ public final class Sightings {
   public boolean isRecent(NodeId node) {
     Sighting known = last.get(node);
     return known != null && known.isRecent();
-  }
-
-  /** Tells whether a node ran a release without a {@link ClusterPath} when it was last heard. */
-  boolean lacksClusterPath(NodeId node) {
-    Sighting known = last.get(node);
-    return known != null && !known.hasClusterPath();
   }
 
   /** Returns a number that grows whenever one of the answers above changes. */

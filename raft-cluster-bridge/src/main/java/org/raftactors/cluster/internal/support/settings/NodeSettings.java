@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.support.settings;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.internal.support.settings.SettingsReader;
@@ -18,7 +17,6 @@ import org.raftactors.internal.support.settings.SettingsReader;
  * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
  * @param mayJoin false if this node would have to name the cluster that it joins, and does not
- * @param beginsAtNewestLevel true if an empty cluster may begin at the newest format level
  * @param clusterId the cluster that this node belongs to, empty if any
  * @param clusterKind the kind that its cluster must have
  * @param helloInterval between two hellos to each other node
@@ -42,7 +40,6 @@ public record NodeSettings(
     int backgroundStartsPerSecond,
     boolean bootstrap,
     boolean mayJoin,
-    boolean beginsAtNewestLevel,
     String clusterId,
     ClusterKind clusterKind,
     Duration helloInterval,
@@ -75,7 +72,6 @@ public record NodeSettings(
     "eager-partitions",
     "background-starts-per-second",
     "bootstrap",
-    "begin-at-newest-level",
     "founding-delay",
     "cluster-id",
     "cluster-kind",
@@ -146,7 +142,6 @@ public record NodeSettings(
         reader.number("background-starts-per-second", 1, 100_000),
         bootstraps(config),
         ClusterIdSetting.suffices(config, PATH, "initial-nodes"),
-        reader.flag("begin-at-newest-level"),
         ClusterIdSetting.read(config, PATH),
         ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
         reader.duration("hello-interval", tenMillis, minute),
@@ -233,10 +228,5 @@ public record NodeSettings(
   /** The cluster that this node may belong to. */
   public ExpectedCluster expected() {
     return new ExpectedCluster(bootstrap, mayJoin, clusterId, clusterKind);
-  }
-
-  /** Returns this node's zone if the node offers to begin a new cluster at the newest level. */
-  public Optional<String> foundingZone() {
-    return beginsAtNewestLevel ? Optional.of(zone) : Optional.empty();
   }
 }

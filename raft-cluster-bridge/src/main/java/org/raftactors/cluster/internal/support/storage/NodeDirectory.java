@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.util.FullDisk;
 import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
@@ -70,6 +71,19 @@ public record NodeDirectory(Path store) {
       }
     }
     return store.getFileSystem().getPath(store + EARLIER_SNAPSHOTS);
+  }
+
+  /** The empty file which shows that all nodes were found to read the level of this release. */
+  public Path levelMark() {
+    return store.resolve("LEVEL-" + FormatLevel.BASE);
+  }
+
+  /** Makes the {@link #levelMark} durably, unless it exists. */
+  public void markLevel() throws IOException {
+    if (!Files.exists(levelMark())) {
+      Files.createFile(levelMark(), PosixFiles.permissions("rw-------"));
+      PosixFiles.syncDirectory(store);
+    }
   }
 
   /** The state on disk. */

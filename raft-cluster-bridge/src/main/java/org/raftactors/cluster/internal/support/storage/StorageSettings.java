@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.PartitionSettings;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.internal.support.settings.NodePlugins;
@@ -121,6 +122,15 @@ public final class StorageSettings {
         .getConfig(storePath(config))
         .withFallback(config.getConfig(RocksDbStores.DEFAULT_STORE_PATH))
         .getDuration("close-timeout");
+  }
+
+  /** The directory of the store's high-water mark, if that is not the store's own. */
+  public static Optional<String> markDirectory(Config config) {
+    Config store =
+        config
+            .getConfig(storePath(config))
+            .withFallback(config.getConfig(RocksDbStores.DEFAULT_STORE_PATH));
+    return Optional.of(store.getString("mark-directory")).filter(text -> !text.isEmpty());
   }
 
   /** The directory of the store, which holds all of a node. */
