@@ -40,11 +40,11 @@ import org.raftactors.journal.internal.admin.JournalTool;
  * durable state gets the next revision, which fences a running instance. The old bytes stay in
  * backups and in the log archive, so a restore of an earlier point undoes the repair.
  *
- * <p>{@code erase} raises the cluster to format level 5, and fails for an unknown id. It skips one
- * sequence number and one revision, so a running instance fails at its next write, and cannot save
- * a snapshot. The id stays among the persistence ids. A query that was already running can still
- * emit erased events that it had not reached. If an event or a deletion of the entity is to erase
- * your read models, let the projections handle it first.
+ * <p>{@code erase} fails for an unknown id. It skips one sequence number and one revision, so a
+ * running instance fails at its next write, and cannot save a snapshot. The id stays among the
+ * persistence ids. A query that was already running can still emit erased events that it had not
+ * reached. If an event or a deletion of the entity is to erase your read models, let the
+ * projections handle it first.
  *
  * <p>To replay the log archive, the program keeps rows in {@code java.io.tmpdir}, which needs room
  * for the largest partition. It cannot replay a cluster in the mode {@code beside}, which needs

@@ -56,7 +56,7 @@ public final class RaftPersistence {
    * successful save replaces that snapshot, whatever their timestamps are. A save that has failed
    * or was retried can arrive late, so a snapshot that is deleted soon after such a save may
    * return. The parts of a failed save are removed when the entity next saves or deletes a
-   * snapshot. From format level 5 on, the partition's leader also removes them after an hour.
+   * snapshot. The partition's leader also removes them after an hour.
    *
    * <p>The saves of an entity run one after the other. A classic actor need not wait for the answer
    * to a save, so the snapshots that wait for an earlier save may take 64 MiB in a process. Further

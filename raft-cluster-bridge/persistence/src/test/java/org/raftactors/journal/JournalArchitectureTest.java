@@ -20,7 +20,6 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.cluster.internal.client.BackgroundRequest;
 import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.JournalSample;
 import org.raftactors.internal.support.monitoring.LastingProblems;
 import org.raftactors.internal.support.monitoring.LogText;
@@ -87,10 +86,9 @@ class JournalArchitectureTest {
   }
 
   /**
-   * A {@link StepBound}, a {@link Feature}, {@link LogText}, {@link LastingProblems} and the check
-   * of {@link Versions} give no access to a module. {@link UnrecordedRows} exists for the journal.
-   * The other types report its figures, mark its own requests, place its keys and supply its
-   * threads.
+   * A {@link StepBound}, {@link LogText}, {@link LastingProblems} and the check of {@link Versions}
+   * give no access to a module. {@link UnrecordedRows} exists for the journal. The other types
+   * report its figures, mark its own requests, place its keys and supply its threads.
    */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
@@ -105,7 +103,6 @@ class JournalArchitectureTest {
         && !type.isEquivalentTo(OwnActors.class)
         && !type.isEquivalentTo(Threads.class)
         && !type.isEquivalentTo(StepBound.class)
-        && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)
         && !type.isEquivalentTo(ShellWord.class)
         && !type.isEquivalentTo(Timeless.class)

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
-import org.raftactors.journal.internal.machine.Command;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.TypedEntities;
@@ -40,8 +39,7 @@ class ModesTest {
   class Alone extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.alone(
-          3, PekkoSuites.SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
+      return JournalNodes.alone(3, PekkoSuites.SETTINGS);
     }
 
     @Test
@@ -92,16 +90,13 @@ class ModesTest {
     }
 
     @Test
-    void largeDeletionOfAClient_raisesTheFormatLevel() {
+    void largeDeletionOfAClient_takesEffect() {
       Entity entity = new Entity(client, "closed");
       await(entity.persistEach(Collections.nCopies(1500, "item")));
 
       await(entity.deleteTo(1500));
 
       assertThat(Entity.recover(nodes.system(1), "closed")).isEmpty();
-      Awaitility.await()
-          .atMost(JournalNodes.PATIENCE)
-          .until(() -> nodes.node(1).cluster().level() >= Command.LEVEL_OF_SWEEPS);
     }
 
     @TestFactory

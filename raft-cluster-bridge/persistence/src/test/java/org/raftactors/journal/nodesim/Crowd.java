@@ -38,9 +38,7 @@ import org.raftactors.journal.testing.Entity;
  * The workload of the journal's heavy runs: entities whose histories exceed the bounds.
  *
  * <p>In a heavy run, 48 entities recover at once with slow event handlers, slow queries read all
- * events, and an entity deletes many events while a node is down. Only heavy runs lower the 1,000
- * events that one deletion removes, because a longer deletion is atomic only with a format level,
- * which an absent node can prevent.
+ * events, and an entity deletes many events while a node is down.
  */
 final class Crowd implements HeavyRun.Workload {
 

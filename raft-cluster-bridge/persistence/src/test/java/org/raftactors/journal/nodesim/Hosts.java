@@ -60,9 +60,6 @@ final class Hosts {
     site.world().prepareProcesses(Hosts::prepare);
     int step = site.world().random("deletion step").nextInt(DELETION_STEPS.size());
     site.part(SmallSteps.class).set(Command.Sweep.STEP.name(), DELETION_STEPS.get(step));
-    // A longer deletion needs a format level to be atomic, which an absent node may prevent.
-    site.part(SmallSteps.class)
-        .set(Command.DeleteEvents.MOST.name(), Command.DeleteEvents.MOST.usual());
     site.onNewMachine(
         machine -> {
           machine.settings().put(JournalSchedules.MODE, JournalSchedules.modeOf(site.shape()));

@@ -314,8 +314,7 @@ final class JournalRun {
     history.mayRemoveUpTo(history.highest());
     var hide = new Command.HideEvents(history.id, history.highest());
     var part = new Command.SavePart(history.id, new UUID(0, 1), 0, ByteString.fromString("part"));
-    return holds(it -> it.cluster().requestLevel(Command.LEVEL_OF_SWEEPS, WITHIN))
-        && holds(it -> it.requests().write(hide).thenApply(Answer.Plain.DONE::equals))
+    return holds(it -> it.requests().write(hide).thenApply(Answer.Plain.DONE::equals))
         && holds(it -> it.requests().write(part).thenApply(Answer.Plain.DONE::equals));
   }
 

@@ -151,11 +151,6 @@ final class Tap implements JournalCluster, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Boolean> requestLevel(int level, Duration within) {
-    return near.requestLevel(level, within);
-  }
-
-  @Override
   public boolean knowsRestores() {
     return near.knowsRestores();
   }

@@ -1,7 +1,5 @@
 package org.raftactors.journal.plugin;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-import static java.util.concurrent.CompletableFuture.failedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.journal.plugin.ScriptedJournal.assertFailure;
 import static org.raftactors.journal.testing.JournalNodes.await;
@@ -11,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeoutException;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
@@ -27,7 +24,6 @@ import org.raftactors.journal.internal.machine.Snapshot;
 import org.raftactors.journal.internal.machine.Stored;
 import org.raftactors.journal.internal.writing.Deletions;
 import org.raftactors.journal.internal.writing.SnapshotCalls;
-import org.raftactors.journal.testing.Entity;
 
 /** A deletion of any size takes effect at once, and leaves no rows. */
 class DeletionRulesTest {
@@ -117,34 +113,17 @@ class DeletionRulesTest {
   }
 
   @Test
-  void deletions_sendOnlyOlderCommands_whileANodeIsOlder() {
-    cluster.level = completedStage(false);
+  void largeDeletionInAnOldLog_removesOnePortionWithEachCommand() {
     persist(2500);
-    saveUpTo(250);
-    cluster.apply(new Command.SavePart(ID, new UUID(1, 1), 0, BYTES));
-    await(deletions.ofSnapshots(ID, ALL));
-    var first = cluster.hold(Command.class);
-    var deleted = deletions.ofEvents(ID, 2500);
-    var recovery = new Entity(journal.system, ID).state();
-    first.deliver();
+    var portion = new Command.DeleteEvents(ID, 2500);
 
-    await(deleted);
-    assertThat(await(recovery)).isEmpty();
-    assertThat(cluster.rowsBeside(ID)).isEqualTo("chnpu");
-    assertThat(cluster.sent(Command.class)).allMatch(each -> Command.CODEC.encode(each)[1] <= 7);
-  }
+    cluster.apply(portion);
+    assertThat(journal.recover(ID)).hasSize(1500);
+    cluster.apply(portion);
+    cluster.apply(portion);
 
-  @Test
-  void onlyLargeDeletions_failWithoutEffect_whenTheLevelDoesNotRise() {
-    cluster.level = failedStage(new TimeoutException("the system partition is silent"));
-    persist(1001);
-    saveUpTo(100);
-
-    await(deletions.ofSnapshots(ID, ALL));
-    assertFailure(deletions.ofEvents(ID, 1001)).hasMessageContaining("nothing was deleted");
-    assertThat(journal.recover(ID)).hasSize(1001);
-    await(deletions.ofEvents(ID, 1000));
-    assertThat(journal.recover(ID)).hasSize(1);
+    assertThat(journal.recover(ID)).isEmpty();
+    assertThat(cluster.rowsBeside(ID)).isEqualTo("chn");
   }
 
   private void persist(int count) {

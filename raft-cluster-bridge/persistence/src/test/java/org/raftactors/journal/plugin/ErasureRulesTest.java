@@ -1,7 +1,5 @@
 package org.raftactors.journal.plugin;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-import static java.util.concurrent.CompletableFuture.failedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.journal.plugin.ScriptedJournal.assertFailure;
 import static org.raftactors.journal.testing.JournalNodes.await;
@@ -11,12 +9,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeoutException;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Command;
@@ -129,17 +125,8 @@ class ErasureRulesTest {
   }
 
   @Test
-  void erasure_fails_withoutItsLevelOrItsSweep() {
+  void erasure_fails_withoutItsSweep() {
     journal.entity(ID, "1");
-    cluster.level = completedStage(false);
-    assertFailure(deletions.erase(ID)).hasMessageContainingAll("nothing was erased", "0.4.0");
-    cluster.level = failedStage(new TimeoutException("the system partition is silent"));
-    assertFailure(deletions.erase(ID))
-        .isInstanceOf(JournalException.class)
-        .hasMessageContainingAll("nothing was erased", "is silent");
-    assertThat(journal.recover(ID)).containsExactly("1");
-
-    cluster.level = completedStage(true);
     var sweep = cluster.hold(Command.Sweep.class);
     var erased = deletions.erase(ID);
     sweep.fail();

@@ -81,9 +81,6 @@ final class ScriptedCluster implements JournalCluster {
   private final List<Object> sent = new ArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
 
-  /** The answer to each request for a format level. */
-  volatile CompletionStage<Boolean> level = completedStage(true);
-
   /** Holds back the next request of a type. */
   Held hold(Class<?> type) {
     return holdIf(type::isInstance);
@@ -113,11 +110,6 @@ final class ScriptedCluster implements JournalCluster {
 
   synchronized String rowsBeside(String id) {
     return partitions.rowsBeside(id);
-  }
-
-  @Override
-  public CompletionStage<Boolean> requestLevel(int wanted, Duration within) {
-    return level;
   }
 
   void passDeadline() {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.util.ByteString;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.monitoring.ShellWord;
 import org.raftactors.journal.internal.connection.Bodies;
 import org.raftactors.journal.internal.connection.Connection;
@@ -29,8 +28,7 @@ import picocli.CommandLine.Option;
         "Replaces one event, the newest snapshot or the durable state of an entity.%n%nID is the"
             + " persistence id. The command refuses a file that the application does not read"
             + " exactly as it is written. It first prints the old bytes as a line of JSON, which"
-            + " you should keep, and then the new value. Replacing an event needs format level 7:"
-            + " see raise-level.")
+            + " you should keep, and then the new value.")
 final class RepairCommand extends EntityCommand {
 
   /** The command line names exactly one of these values. */
@@ -80,12 +78,6 @@ final class RepairCommand extends EntityCommand {
     var found = ((Answer.Events) await(journal.requests().read(query))).events();
     if (found.isEmpty()) {
       return failAsUnknown("event " + event);
-    }
-    int level = Feature.REPLACED_EVENTS.level();
-    if (!await(journal.cluster().requestLevel(level, journal.settings().deadline()))) {
-      return fail(
-          "nothing was changed, because replacing an event needs format level 7. Upgrade all nodes,"
-              + " and run the command raise-level 7, which closes the way back to release 0.5.0");
     }
     Stored old = found.get(0);
     ByteString body = replacement(old.change().body(), journal);

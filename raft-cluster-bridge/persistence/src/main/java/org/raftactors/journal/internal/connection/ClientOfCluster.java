@@ -117,8 +117,7 @@ public final class ClientOfCluster implements JournalCluster {
     // The shared attempt may have missed this slice because of a split.
     return notes
         .write(owner, slice)
-        .thenCompose(
-            no -> no.isEmpty() && notes.areKept() ? afterNote(slice, send) : send.apply(no));
+        .thenCompose(no -> no.isEmpty() ? afterNote(slice, send) : send.apply(no));
   }
 
   @Override
@@ -129,11 +128,6 @@ public final class ClientOfCluster implements JournalCluster {
   @Override
   public boolean isHeld() {
     return client.isHeld();
-  }
-
-  @Override
-  public CompletionStage<Boolean> requestLevel(int level, Duration within) {
-    return client.requestLevel(level, within);
   }
 
   @Override

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -33,11 +32,6 @@ public interface JournalCluster {
    * until the partitions change, and the call is cheap.
    */
   List<Owner> owners();
-
-  /** Asks for a format level, as {@code RaftClient} does. A cluster without levels refuses. */
-  default CompletionStage<Boolean> requestLevel(int level, Duration within) {
-    return CompletableFuture.completedStage(false);
-  }
 
   /** Gives the partition of a persistence id, if this process knows the partitions. */
   default Optional<PartitionId> partitionOf(String id) {

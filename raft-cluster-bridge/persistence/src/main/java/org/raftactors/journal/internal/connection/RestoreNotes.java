@@ -1,7 +1,5 @@
 package org.raftactors.journal.internal.connection;
 
-import static java.util.concurrent.CompletableFuture.completedStage;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +12,6 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.RaftClient;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Command;
 import org.raftactors.journal.internal.machine.Query;
@@ -27,13 +24,10 @@ import org.raftactors.journal.internal.machine.Slices;
 final class RestoreNotes {
 
   private static final Duration WITHIN = Duration.ofSeconds(5);
-  private static final Duration LEVEL_WITHIN = Duration.ofSeconds(10);
 
   private final RaftClient<Command, Query, Answer> client;
   private final Set<Integer> noted = ConcurrentHashMap.newKeySet();
   private final Map<Object, CompletableFuture<Optional<Rejection>>> attempts = new HashMap<>();
-  private volatile boolean hasLevel;
-  private volatile Duration levelWithin = LEVEL_WITHIN;
 
   RestoreNotes(RaftClient<Command, Query, Answer> client) {
     this.client = client;
@@ -41,33 +35,20 @@ final class RestoreNotes {
 
   /** Tells whether the partitions may have notes, and can be asked for them. */
   boolean areKept() {
-    return hasLevel;
+    return client.restoredClusterId().isPresent();
   }
 
   boolean isDue(int slice) {
-    return client.restoredClusterId().isPresent() && !noted.contains(slice);
+    return areKept() && !noted.contains(slice);
   }
 
   /** Gives the reason why the note is missing. The callers for one partition share an attempt. */
   synchronized CompletionStage<Optional<Rejection>> write(Object partition, int slice) {
     attempts.values().removeIf(CompletableFuture::isDone);
-    return attempts.computeIfAbsent(partition, any -> attempt(slice).toCompletableFuture());
-  }
-
-  // The journal must also work beside an earlier release, and without the system partition.
-  private CompletionStage<Optional<Rejection>> attempt(int slice) {
-    return client
-        .requestLevel(Feature.UNDONE_OFFSETS.level(), levelWithin)
-        .exceptionally(
-            timeout -> {
-              levelWithin = Duration.ofNanos(1);
-              return false;
-            })
-        .thenCompose(allowed -> allowed ? propose(slice) : completedStage(Optional.empty()));
+    return attempts.computeIfAbsent(partition, any -> propose(slice).toCompletableFuture());
   }
 
   private CompletionStage<Optional<Rejection>> propose(int slice) {
-    hasLevel = true;
     var note = new Command.NoteRestore(slice, client.restoredClusterId().orElseThrow());
     return client.propose(Slices.key(slice), note, WITHIN).thenApply(this::answered);
   }

@@ -83,9 +83,8 @@ final class SingletonAnnouncer extends AbstractActorWithTimers {
       } else {
         attempts.remove(member);
         LOG.warn(
-            "The singleton of {} has restarted, but the member {} has not confirmed that, which"
-                + " needs raft-cluster-persistence 0.4.0 or later. Restart that member if it has a"
-                + " proxy of the singleton.",
+            "The singleton of {} has restarted, but the member {} has not confirmed that. Restart"
+                + " that member if it has a proxy of the singleton.",
             manager,
             member);
       }

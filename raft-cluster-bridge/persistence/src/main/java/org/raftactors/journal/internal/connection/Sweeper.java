@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.Behavior;
@@ -44,7 +43,6 @@ final class Sweeper {
   private final PartitionId partition;
   private final JournalCluster cluster;
   private final Set<Integer> touchedSlices;
-  private final IntSupplier level;
   private final JournalSetup setup;
   private final Map<Command.DropSave, Long> savesSeenAt = new HashMap<>();
   // The slices of the last look, if that look has found nothing to do.
@@ -55,27 +53,22 @@ final class Sweeper {
       TimerScheduler<Step> timers,
       PartitionId partition,
       JournalCluster cluster,
-      Set<Integer> touchedSlices,
-      IntSupplier level) {
+      Set<Integer> touchedSlices) {
     this.context = context;
     this.timers = timers;
     this.partition = partition;
     this.cluster = cluster;
     this.touchedSlices = touchedSlices;
-    this.level = level;
     this.setup = JournalSetup.of(context.getSystem());
   }
 
   static Behavior<?> create(
-      PartitionId partition,
-      JournalCluster cluster,
-      Set<Integer> touchedSlices,
-      IntSupplier level) {
+      PartitionId partition, JournalCluster cluster, Set<Integer> touchedSlices) {
     return Behaviors.<Step>setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  new Sweeper(context, timers, partition, cluster, touchedSlices, level).look();
+                  new Sweeper(context, timers, partition, cluster, touchedSlices).look();
                   return Behaviors.receiveMessage(
                       step -> {
                         step.run();
@@ -118,8 +111,7 @@ final class Sweeper {
       pause();
       return;
     }
-    // A restored cluster can have hidden rows before it has their level.
-    CompletionStage<Boolean> sent = cluster.requestLevel(Command.LEVEL_OF_SWEEPS, INTERVAL);
+    CompletionStage<Boolean> sent = completedStage(true);
     for (Command command : commands) {
       sent = sent.thenCompose(goesOn -> goesOn ? send(command) : completedStage(false));
     }
@@ -130,11 +122,7 @@ final class Sweeper {
     return cluster.propose(command, INTERVAL).thenApply(ProposalResult.Committed.class::isInstance);
   }
 
-  // An upgrade alone must not raise the level, so the saves wait until a request has raised it.
   private List<Command.DropSave> abandonedSaves() {
-    if (level.getAsInt() < Command.LEVEL_OF_SWEEPS) {
-      return List.of();
-    }
     return savesSeenAt.entrySet().stream()
         .filter(seen -> setup.nanoTime() - seen.getValue() >= setup.longestSave().toNanos())
         .map(Map.Entry::getKey)

@@ -13,8 +13,6 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.LeaderWork;
-import org.raftactors.cluster.RaftCluster;
-import org.raftactors.cluster.RaftNode;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Command;
@@ -94,8 +92,6 @@ final class Sweepers implements Extension {
   }
 
   private LeaderWork work(JournalCluster journal) {
-    RaftCluster cluster = RaftNode.get(system).cluster();
-    return leadership ->
-        Sweeper.create(leadership.partition(), journal, touchedSlices, cluster::level);
+    return leadership -> Sweeper.create(leadership.partition(), journal, touchedSlices);
   }
 }

@@ -6,7 +6,6 @@ import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
 import org.raftactors.cluster.internal.client.BackgroundRequest;
 import org.raftactors.internal.core.step.StepBound;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * A command of the journal. Every command is safe to retry, and a late copy changes nothing that
@@ -17,9 +16,6 @@ import org.raftactors.internal.support.format.Feature;
  * order, as {@link Out} writes them.
  */
 public sealed interface Command {
-
-  /** The format level that the cluster must have before a command of kind 8 to 12 is sent. */
-  int LEVEL_OF_SWEEPS = Feature.JOURNAL_SWEEPS.level();
 
   /** The format of commands in the log. */
   Codec<Command> CODEC = In.codec("a command of the journal", Command::writeTo, Command::read);
@@ -242,9 +238,9 @@ public sealed interface Command {
   }
 
   /**
-   * Exchanges the bytes of an event, which keeps its number, time, tags and offset. It needs {@link
-   * Feature#REPLACED_EVENTS}. The answer is {@code Done}. It is {@code Missing} if the event is
-   * deleted, or if it has neither the new bytes nor those with the digest {@code replaces}.
+   * Exchanges the bytes of an event, which keeps its number, time, tags and offset. The answer is
+   * {@code Done}. It is {@code Missing} if the event is deleted, or if it has neither the new bytes
+   * nor those with the digest {@code replaces}.
    */
   record ReplaceEvent(String id, long number, UUID replaces, ByteString body) implements OfEntity {
 

@@ -21,9 +21,9 @@ import org.raftactors.state.RowRange;
  * s      persistence id, sequence number   a {@link Snapshot}, without its parts
  * p      persistence id, write id, part    a part of a snapshot
  * u      persistence id, write id          the mark of a save that is not finished
- * x      persistence id                    {@link Hidden}, from format level 5 on
- * z      persistence id                    {@link Erasure}, from format level 5 on
- * g      cluster id                        one of the {@link Gaps}, from format level 6 on
+ * x      persistence id                    {@link Hidden}
+ * z      persistence id                    {@link Erasure}
+ * g      cluster id                        one of the {@link Gaps}
  * t y n  tag, entity type or "", stamp     an entry of an index of events or of their ids
  * T Y N  tag, entity type or "", stamp     the same for durable states
  * c      nothing                           the stamp of the slice's newest change

@@ -85,10 +85,7 @@ public sealed interface Query {
       boolean withFirstPart)
       implements OfEntity {
 
-    /**
-     * With this limit, the answer is {@code Leftovers} if the entity has unfinished saves. Release
-     * 0.3.0 never sends this limit, and answers it as any other, so it needs no format level.
-     */
+    /** With this limit, the answer is {@code Leftovers} if the entity has unfinished saves. */
     public static final int BEFORE_A_DELETION = Integer.MAX_VALUE;
 
     @Override
@@ -159,7 +156,7 @@ public sealed interface Query {
     }
   }
 
-  /** Asks for the first {@code Leftovers}. Release 0.3.0 rejects this query as unreadable. */
+  /** Asks for the first {@code Leftovers}. */
   record FindLeftovers(BitSet slices) implements OfSlices, BackgroundRequest {
     @Override
     public void writeTo(Out out) {

@@ -2,7 +2,6 @@ package org.raftactors.journal.internal.writing;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -10,7 +9,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.pekko.OwnActors;
-import org.raftactors.journal.JournalException;
 import org.raftactors.journal.internal.connection.Connection;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Command;
@@ -24,15 +22,11 @@ import org.slf4j.LoggerFactory;
  * Deletes events and snapshots. Each deletion takes effect with one command. A small deletion also
  * removes its rows with that command. A large deletion hides them, and sweeps them afterwards. The
  * partition's leader finishes the sweep if this process ends.
- *
- * <p>Hiding needs a format level. While a node cannot read that level, a large deletion goes in
- * portions. It keeps the entity's turn, so that at least this process sees all of it or nothing.
  */
 public final class Deletions {
 
   private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
   private static final int SNAPSHOTS_IN_A_COMMAND = 100;
-  private static final Duration LEVEL_WITHIN = Duration.ofSeconds(10);
 
   /** What has become of the rows of a deletion that has taken effect. */
   private enum Fate {
@@ -78,13 +72,9 @@ public final class Deletions {
 
   private CompletionStage<Fate> deleteEvents(String id, long to, Answer.Events head) {
     long last = Math.min(to, head.highest());
-    CompletionStage<Boolean> hides =
-        last <= head.deletedTo() + step ? completedStage(false) : hasLevel(id, "is not atomic");
-    return hides.thenCompose(
-        atOnce ->
-            atOnce
-                ? write(new Command.HideEvents(id, last)).thenApply(done -> Fate.HIDDEN)
-                : untilDone(new Command.DeleteEvents(id, last)).thenApply(done -> Fate.REMOVED));
+    return last <= head.deletedTo() + step
+        ? untilDone(new Command.DeleteEvents(id, last)).thenApply(done -> Fate.REMOVED)
+        : write(new Command.HideEvents(id, last)).thenApply(done -> Fate.HIDDEN);
   }
 
   /**
@@ -110,14 +100,12 @@ public final class Deletions {
                 : completedStage(id);
     return connection
         .order()
-        .inTurnOfSnapshots(
-            id, () -> fence.get().thenCompose(passed -> findAndDelete(id, range, true)))
+        .inTurnOfSnapshots(id, () -> fence.get().thenCompose(passed -> findAndDelete(id, range)))
         .thenCompose(fate -> finish(id, fate));
   }
 
-  private CompletionStage<Fate> findAndDelete(
-      String id, SnapshotRange range, boolean asksForLevel) {
-    int limit = asksForLevel ? Query.FindSnapshots.BEFORE_A_DELETION : snapshotStep + 1;
+  private CompletionStage<Fate> findAndDelete(String id, SnapshotRange range) {
+    int limit = Query.FindSnapshots.BEFORE_A_DELETION;
     var query =
         new Query.FindSnapshots(
             id, range.from(), range.to(), range.minTimestamp(), range.maxTimestamp(), limit, false);
@@ -127,36 +115,27 @@ public final class Deletions {
         .thenComposeAsync(
             answer ->
                 answer instanceof Answer.Leftovers unfinished
-                    ? drop(id, unfinished.saves())
-                        .thenCompose(done -> findAndDelete(id, range, done))
-                    : deleteSnapshots(
-                        id, range, ((Answer.Snapshots) answer).snapshots(), asksForLevel),
+                    ? drop(unfinished.saves()).thenCompose(done -> findAndDelete(id, range))
+                    : deleteSnapshots(id, range, ((Answer.Snapshots) answer).snapshots()),
             OwnActors.executor(connection.system()));
   }
 
-  private CompletionStage<Boolean> drop(String id, List<Command.DropSave> saves) {
-    var dropped = hasLevel(id, "leaves the parts of unfinished snapshots");
+  private CompletionStage<?> drop(List<Command.DropSave> saves) {
+    CompletionStage<?> dropped = completedStage(Done.done());
     for (Command.DropSave save : saves) {
-      dropped =
-          dropped.thenCompose(
-              may -> may ? write(save).thenApply(done -> true) : completedStage(false));
+      dropped = dropped.thenCompose(done -> write(save));
     }
     return dropped;
   }
 
   private CompletionStage<Fate> deleteSnapshots(
-      String id, SnapshotRange range, List<Snapshot> found, boolean asksForLevel) {
+      String id, SnapshotRange range, List<Snapshot> found) {
     if (found.isEmpty()) {
       return completedStage(Fate.REMOVED);
     } else if (found.size() <= snapshotStep) {
       return write(new Command.DeleteSnapshots(id, found)).thenApply(done -> Fate.REMOVED);
-    } else if (!asksForLevel) {
-      // The newest snapshot goes last, so that no recovery falls back to an older snapshot.
-      return write(new Command.DeleteSnapshots(id, found.subList(1, found.size())))
-          .thenCompose(done -> findAndDelete(id, range, false));
     }
-    return hasLevel(id, "is not atomic")
-        .thenCompose(has -> has ? hide(id, range, found.get(0)) : findAndDelete(id, range, false));
+    return hide(id, range, found.get(0));
   }
 
   // The newest snapshot is missing after a retry, or if another instance has deleted or replaced
@@ -166,7 +145,7 @@ public final class Deletions {
         .thenCompose(
             answer ->
                 answer == Answer.Plain.MISSING
-                    ? findAndDelete(id, range, true).thenApply(fate -> Fate.HIDDEN)
+                    ? findAndDelete(id, range).thenApply(fate -> Fate.HIDDEN)
                     : completedStage(Fate.HIDDEN));
   }
 
@@ -204,49 +183,9 @@ public final class Deletions {
   }
 
   private CompletionStage<Boolean> send(Command.Erase erase) {
-    String refusal =
-        "nothing was erased for %s, because a node is not known to read format level %d. Upgrade"
-            + " all nodes to release 0.4.0 or later";
-    return requestLevel(erase.id(), "erased")
-        .thenCompose(
-            has -> {
-              if (!has) {
-                throw new JournalException(
-                    refusal.formatted(LogText.key(erase.id()), Command.LEVEL_OF_SWEEPS), null);
-              }
-              return write(erase);
-            })
+    return write(erase)
         .thenCompose(done -> untilDone(new Command.Sweep(erase.id(), step)))
         .thenApply(done -> true);
-  }
-
-  private CompletionStage<Boolean> requestLevel(String id, String verb) {
-    return connection
-        .cluster()
-        .requestLevel(Command.LEVEL_OF_SWEEPS, LEVEL_WITHIN)
-        .exceptionally(
-            failure -> {
-              Throwable cause = Outcomes.unwrapped(failure);
-              String text = "nothing was %s for %s, because %s";
-              throw new JournalException(
-                  text.formatted(verb, LogText.key(id), cause.getMessage()), cause);
-            });
-  }
-
-  private CompletionStage<Boolean> hasLevel(String id, String otherwise) {
-    return requestLevel(id, "deleted")
-        .thenApply(
-            has -> {
-              if (!has) {
-                LOG.warn(
-                    "A deletion of {} {}, because a node is not known to read format level {}."
-                        + " Upgrade all nodes to release 0.4.0 or later.",
-                    LogText.key(id),
-                    otherwise,
-                    Command.LEVEL_OF_SWEEPS);
-              }
-              return has;
-            });
   }
 
   // The caller waits for the sweep, so that a backup after its answer lacks the rows. The deletion

@@ -189,7 +189,6 @@ class JournalAdminTest {
           .isEqualTo(new Run(0, "", "journal-admin: the events of 'a' up to 2501 are deleted\n"));
       assertThatThrownBy(() -> await(running.persist("more")))
           .hasCauseInstanceOf(StaleWriterException.class);
-      assertThat(nodes.node(1).cluster().level()).isGreaterThanOrEqualTo(5);
     }
   }
 

@@ -67,10 +67,7 @@ class RepairTest {
     String bindings =
         "pekko.actor.serialization-bindings { \"%s\" = jackson-json, \"%s\" = jackson-cbor }";
     nodes =
-        JournalNodes.alone(
-            1,
-            "raft-actors.node.begin-at-newest-level = off\n"
-                + bindings.formatted(Paid.class.getName(), Balance.class.getName()));
+        JournalNodes.alone(1, bindings.formatted(Paid.class.getName(), Balance.class.getName()));
     system = nodes.system(1);
   }
 
@@ -91,14 +88,6 @@ class RepairTest {
             .currentEventsByTag("red", Offset.noOffset());
     assertFailsWithAlarm(query);
     Stored before = event("T|e", 2);
-
-    Run early = run("repair T|e --event 2 --with " + file(FIVE));
-    assertFails(early, "raise-level 7");
-    assertThat(early.out()).isEmpty();
-    assertThat(await(Connection.of(system).cluster().requestLevel(7, JournalNodes.PATIENCE)))
-        .isFalse();
-    assertThat(nodes.node(1).cluster().level()).isLessThan(7);
-    await(nodes.node(1).cluster().raiseLevel(7));
 
     assertFails(run("repair T|e --event 2 --with " + file("{")), "cannot be read");
     assertFails(run("repair T|e --event 4 --with " + file(FIVE)), "no event 4");
