@@ -83,7 +83,7 @@ final class ExplainCommand {
     return true;
   }
 
-  /** Nodes of release 0.2.0, and nodes that have not started, name no cluster. */
+  /** A node that has not started names no cluster. */
   private static boolean areOfDifferentClusters(JsonNode one, JsonNode other) {
     return one.has("cluster")
         && other.has("cluster")

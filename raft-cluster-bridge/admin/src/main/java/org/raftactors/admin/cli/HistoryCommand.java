@@ -42,9 +42,7 @@ final class HistoryCommand {
         if (!period.ending.isEmpty()) {
           period.print(key, cluster);
         }
-        return reply.status() == 404
-            && cluster.fail(
-                "nodes up to release 0.6.0 cannot show a history. Ask an upgraded node");
+        return false;
       }
       JsonNode body = reply.body();
       body.path("events").forEach(event -> print(event, cluster, target.output()));

@@ -28,10 +28,7 @@ final class PointCommand {
         if (answer.status() == 200) {
           return follow(answer, output);
         }
-        output.complain(
-            address
-                + ": "
-                + (answer.status() == 404 ? "it needs release 0.5.0" : answer.message()));
+        output.complain(address + ": " + ClusterCommands.text(answer.status(), answer.message()));
       } catch (IOException e) {
         output.complain(address + ": " + TextOutput.reason(e));
       }

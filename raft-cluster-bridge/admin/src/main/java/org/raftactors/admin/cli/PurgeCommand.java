@@ -64,7 +64,7 @@ final class PurgeCommand {
       throws IOException, InterruptedException {
     try (var answer = new NodeClient().post(address, "/raft/purge?grace=" + grace.toSeconds())) {
       if (answer.status() != 200) {
-        throw new NotPurged(answer.status() == 404 ? "it needs release 0.4.0" : answer.message());
+        throw new NotPurged(ClusterCommands.text(answer.status(), answer.message()));
       }
       String shown = "";
       var statuses =

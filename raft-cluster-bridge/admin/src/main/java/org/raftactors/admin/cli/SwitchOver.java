@@ -69,7 +69,7 @@ final class SwitchOver {
     for (String address : target.nodes()) {
       try (var answer = new NodeClient().get(address, "/raft/recording")) {
         if (answer.status() != 200) {
-          throw new NotPurged(answer.status() == 404 ? "it needs release 0.5.0" : answer.message());
+          throw new NotPurged(ClusterCommands.text(answer.status(), answer.message()));
         }
         builds.add(new ObjectMapper().readTree(answer.body()));
       } catch (IOException e) {

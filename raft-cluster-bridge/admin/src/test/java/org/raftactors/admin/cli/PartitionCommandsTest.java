@@ -96,7 +96,7 @@ class PartitionCommandsTest {
     assertThat(admin(1, "purge")).contains("n2: a staged copy");
     assertThat(admin(1, "purge")).contains("has ended before its purge", "n2 was not purged");
     assertThat(admin(1, "purge")).contains("n2 was not purged");
-    assertThat(admin(1, "purge")).contains("needs release 0.4.0");
+    assertThat(admin(1, "purge")).contains("does not know this command");
     assertThat(requests).containsOnly("POST /raft/purge?grace=60");
   }
 
@@ -109,7 +109,7 @@ class PartitionCommandsTest {
   @CsvSource({
     "none, 0, is complete for the main application:",
     "factory, 1, the main application is not known to record on [n2]",
-    "release, 1, needs release 0.5.0",
+    "release, 1, does not know this command",
     "left, 1, may still replay",
     "bases, 1, lacks new bases",
     "restart, 1, has restarted"

@@ -289,8 +289,7 @@ class NamedApplicationsTest {
   void application_isRolledOutRetiredAndRemoved_whileTheMainApplicationServes() {
     deployed.put(N1, List.of(COUNTERS));
     deployed.put(N2, List.of(COUNTERS));
-    try (TestCluster cluster =
-        builder().settings("raft-actors.node.begin-at-newest-level = off").start()) {
+    try (TestCluster cluster = builder().start()) {
       var counters = cluster.client(N1, COUNTERS);
       Add one = new Add("k0", 1);
       until(
@@ -306,7 +305,6 @@ class NamedApplicationsTest {
                           cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF)))
                   .allMatch(each -> each.cause().equals(RejectCause.APPLICATION_MISSING)));
       awaitFinding(cluster, N1, "application-waits", "nodes [n3] were started without it");
-      assertThat(cluster.node(N1).cluster().level()).isZero();
 
       var early = KEYS.stream().map(key -> counters.propose(key, new Add(key, 1), LONG)).toList();
       var earlyOnce =

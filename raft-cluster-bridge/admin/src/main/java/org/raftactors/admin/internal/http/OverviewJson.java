@@ -48,7 +48,7 @@ final class OverviewJson {
     return Optional.ofNullable(id.textValue()).map(NodeId::new).map(overview.services()::get);
   }
 
-  /** Sums up each kind. A node of release 0.7.0 reports only its waiting calls. */
+  /** Sums up each kind. */
   private static void addCalls(ArrayNode calls, List<CallFacts> nodes) {
     Map<String, ObjectNode> byName = new TreeMap<>();
     Function<String, ObjectNode> empty =

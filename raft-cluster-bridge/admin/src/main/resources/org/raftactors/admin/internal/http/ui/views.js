@@ -26,7 +26,7 @@ function size(bytes) {
   return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }
 
-// A node of an earlier release does not say whether it is ready.
+// The readiness of a node is missing if it has not answered in time.
 const condition = node => node.condition !== 'running' || node.ready === undefined ? node.condition : node.ready ? 'ready' : 'not ready';
 const worst = data => data.findings.find(finding => finding.severity !== 'info')?.severity
   ?? (data.nodes.some(node => node.ready === false) ? 'warning' : 'ok');
