@@ -215,16 +215,6 @@ public final class GroupDirectory implements Routes, ClientHost {
       public boolean isCut(ReplicaId from, ReplicaId to) {
         return cut.contains(from) || cut.contains(to);
       }
-
-      @Override
-      public boolean admitsHostedEntries() {
-        return true;
-      }
-
-      @Override
-      public boolean admitsThirdReleaseEntries() {
-        return true;
-      }
     };
   }
 

@@ -20,6 +20,7 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.core.sleep.SleepWatch;
@@ -134,7 +135,7 @@ public final class ReplicaRefs {
       ReshapeWatch watch,
       Optional<Birth> birth,
       CompletionStage<Done> machineMayStart)
-      implements ReplicaLookup {
+      implements ReplicaLookup, ReplicaNode {
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
       return refs.peer(partition, replica);
@@ -151,7 +152,12 @@ public final class ReplicaRefs {
     }
 
     @Override
-    public Optional<String> node() {
+    public ReplicaNode node() {
+      return this;
+    }
+
+    @Override
+    public Optional<String> id() {
       return Optional.of(self.value());
     }
 
