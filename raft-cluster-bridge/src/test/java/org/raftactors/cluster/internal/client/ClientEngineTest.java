@@ -45,7 +45,6 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.plain.Rounds;
 import org.raftactors.cluster.internal.client.routing.Routes;
@@ -307,21 +306,10 @@ class ClientEngineTest {
   }
 
   private static CompletionStage<ExactlyOnceEnd> writeWithId(ClientEngine client) {
-    ExactlyOnceGate open =
-        new ExactlyOnceGate() {
-          @Override
-          public boolean isOpen() {
-            return true;
-          }
 
-          @Override
-          public Optional<String> ask() {
-            return Optional.empty();
-          }
-        };
     var entry = new ExactlyOnceEntry.Once(0, new Id(1, 1), 0, 1, Body.of(Command.of(bytes("x"))));
     return client.submit(
-        client.sender(open, false), ExactlyOnceScope.BY_KEY, keys -> entry, 1, LONG, end -> end);
+        client.sender(false), ExactlyOnceScope.BY_KEY, keys -> entry, 1, LONG, end -> end);
   }
 
   @SuppressWarnings("unchecked") // the client asks for encoded results

@@ -32,7 +32,6 @@ import org.raftactors.UnknownReason;
 import org.raftactors.WrongGeneration;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
-import org.raftactors.cluster.internal.client.once.ExactlyOnceGate;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
 import org.raftactors.cluster.internal.client.routing.Rejections;
@@ -61,7 +60,7 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.util.KeySpace;
 
 /** A client whose map changes, against scripted replicas. No pause of it ends by itself. */
-class FollowingTest implements Routes, ExactlyOnceGate {
+class FollowingTest implements Routes {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final KeySpace KEYS = new KeySpace(1);
   private static final ReplicaId ONE = new ReplicaId(1);
@@ -231,7 +230,7 @@ class FollowingTest implements Routes, ExactlyOnceGate {
   @Test
   void partedBatchWithAnId_isDeniedOnlyByTheTable() {
     publish(PARENT, CHILD);
-    ExactlyOnceSender sender = client.sender(this, false);
+    ExactlyOnceSender sender = client.sender(false);
 
     var unknownToTheTable = partedBatch(sender);
     answer(next(second, ProposeExactlyOnce.class), Outcome.of(Outcome.Kind.ABSENT));
@@ -249,7 +248,7 @@ class FollowingTest implements Routes, ExactlyOnceGate {
   @Test
   void partedBatchWithAnId_isNotDenied_atItsDeadlineOrAStop() {
     publish(PARENT, CHILD);
-    ExactlyOnceSender sender = client.sender(this, false);
+    ExactlyOnceSender sender = client.sender(false);
     var unused = partedBatch(sender);
     next(second, ProposeExactlyOnce.class); // never answered, so the next ones are never sent
 
@@ -307,7 +306,7 @@ class FollowingTest implements Routes, ExactlyOnceGate {
   private CompletionStage<ExactlyOnceEnd> sentInASession(
       ExactlyOnceScope scope, TestProbe<RaftPartition.Command> replica) {
     ExactlyOnceEntry entry = new ExactlyOnceEntry.Plain(UPPER, Body.of(Command.of(new byte[1])));
-    var end = client.submit(client.sender(this, true), scope, keys -> entry, 1, EVER, it -> it);
+    var end = client.submit(client.sender(true), scope, keys -> entry, 1, EVER, it -> it);
     answer(next(replica, ProposeExactlyOnce.class), Outcome.of(Outcome.Kind.OPENED));
     next(replica, ProposeExactlyOnce.class);
     return end;
@@ -415,15 +414,5 @@ class FollowingTest implements Routes, ExactlyOnceGate {
                       arguments[0] instanceof ActorRef<?> ref && path.equals(ref.path());
                   default -> method.invoke(actor, arguments);
                 });
-  }
-
-  @Override
-  public boolean isOpen() {
-    return true;
-  }
-
-  @Override
-  public Optional<String> ask() {
-    return Optional.empty();
   }
 }

@@ -18,14 +18,14 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.support.settings.Roster;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** The way of a node into the cluster's map. */
 class AdmissionsTest {
 
   private static final NodeCommand.JoinRequest REQUEST =
       new NodeCommand.JoinRequest(
-          1, "n4", "s4", "h4", 4, Feature.NEWEST_LEVEL, "n2", Optional.empty(), Optional.empty());
+          1, "n4", "s4", "h4", 4, FormatLevel.NEWEST, "n2", Optional.empty(), Optional.empty());
 
   /** A cluster of which node n2 has never run this release. */
   private static ClusterMap upgradedWithoutN2() {
@@ -38,7 +38,7 @@ class AdmissionsTest {
           Planner.after(
               map,
               new SystemCommand.PutNode(
-                  map.version(), node.at(node.host(), node.port(), Feature.NEWEST_LEVEL)));
+                  map.version(), node.at(node.host(), node.port(), FormatLevel.NEWEST)));
     }
     return map;
   }
@@ -50,7 +50,7 @@ class AdmissionsTest {
 
     MappedNode old = Planner.after(map, Admissions.next(map, REQUEST).orElseThrow()).nodes().get(1);
 
-    assertThat(old.level()).isEqualTo(Feature.MEMBER_CHANGES.level());
+    assertThat(old.level()).isEqualTo(FormatLevel.BASE);
     assertThat(Addresses.mapped(old).host()).isEmpty();
   }
 

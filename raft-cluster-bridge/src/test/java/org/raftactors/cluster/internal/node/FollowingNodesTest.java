@@ -42,7 +42,6 @@ class FollowingNodesTest {
   private static final NodeRecord CLUSTER =
       new NodeRecord("c", 1, Map.of("n1", "s1", "n2", "s2", "n3", "s3"), "");
   private static final Optional<Map<String, String>> THIS_RELEASE = Optional.of(Map.of());
-  private static final Optional<Map<String, String>> EARLIER_RELEASE = Optional.empty();
 
   private static ActorTestKit kit;
   private static NodeSettings settings;
@@ -106,7 +105,8 @@ class FollowingNodesTest {
             Optional.empty(),
             0,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            true));
   }
 
   private void fallSilent() {
@@ -127,24 +127,9 @@ class FollowingNodesTest {
   }
 
   @Test
-  void requestsToAnEarlierRelease_takeThePlainPath_whileItIsHeard() {
-    ReplicaRefs requests = new ReplicaRefs(settings.self(), addresses, state);
-    ReplicaRefs peers = requests.forPeers();
-    String named = "/temp/raft-c.n2/raft-node/p-1";
-    String plain = "/system/raft-node/p-1";
-    assertThat(path(requests)).isEqualTo(named);
-
-    hearN2("s2", 7, EARLIER_RELEASE);
-    assertThat(List.of(path(requests), path(peers))).containsOnly(plain);
-
-    fallSilent();
-    assertThat(List.of(path(requests), path(peers))).containsExactly(named, plain);
-
-    hearN2("s2", 7, EARLIER_RELEASE);
-    assertThat(path(requests)).isEqualTo(plain);
-
-    hearN2("s2", 7, THIS_RELEASE);
-    assertThat(List.of(path(requests), path(peers))).containsOnly(named);
+  void requests_nameTheClusterAndTheNode() {
+    assertThat(path(new ReplicaRefs(settings.self(), addresses, state)))
+        .isEqualTo("/temp/raft-c.n2/raft-node/p-1");
   }
 
   @Test

@@ -124,7 +124,6 @@ class FuzzedNodeMessagesTest {
             List.of(7L),
             "x",
             Optional.empty(),
-            Optional.empty(),
             Optional.empty());
     SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
     CBORMapper mapper = new CBORMapper();
@@ -213,15 +212,7 @@ class FuzzedNodeMessagesTest {
                 Roster.parse("nodes", List.of("a@a:1"))));
     NodeNotes notes =
         new NodeNotes(
-            1,
-            List.of(),
-            List.of(),
-            false,
-            List.of(),
-            "",
-            Optional.empty(),
-            Optional.of(known),
-            Optional.empty());
+            1, List.of(), List.of(), false, List.of(), "", Optional.empty(), Optional.of(known));
     CBORMapper mapper = new CBORMapper();
     ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
     assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();

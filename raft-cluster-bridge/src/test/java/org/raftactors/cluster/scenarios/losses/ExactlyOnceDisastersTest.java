@@ -31,7 +31,7 @@ import org.raftactors.cluster.internal.operations.recovery.ClusterRecovery;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.internal.commands.backup.BackupArchive;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
 @Tag("release")
@@ -61,7 +61,7 @@ class ExactlyOnceDisastersTest {
     var withStorage = new KeptRegisters().application();
     RaftNode node = cluster.up("n1", withStorage).node();
     cluster.awaitReady();
-    await().atMost(LONG).until(() -> node.cluster().level() >= Feature.HOSTED_ENTRIES.level());
+    await().atMost(LONG).until(() -> node.cluster().level() >= FormatLevel.BASE);
     write(cluster, "later");
     requests.forEach(each -> write(cluster, each));
     assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("later");

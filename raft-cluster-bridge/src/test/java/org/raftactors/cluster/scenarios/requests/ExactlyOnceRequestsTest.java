@@ -35,7 +35,7 @@ import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
 import org.raftactors.cluster.fixtures.Via;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** The meaning of each request, on one node without faults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -160,7 +160,7 @@ class ExactlyOnceRequestsTest {
     Restore.restore(other.resolve("backup"), other.resolve("r"));
     try (RealCluster restored = new RealCluster(other, "r").through(via())) {
       RealCluster.Running node = restored.up("r", Tally.APPLICATION);
-      await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.ID_RENEWAL.level());
+      await().atMost(LONG).until(() -> node.node().cluster().level() == FormatLevel.BASE);
       assertThat(committed(node.client().proposeOnce("h", "h", RequestId.of("1", ""))))
           .isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");

@@ -33,7 +33,7 @@ import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Tally;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Sessions, ids, tickets and timers while leaders die, nodes restart and one is replaced. */
 @Tag("long")
@@ -106,7 +106,7 @@ class ExactlyOnceTest {
     start("n1");
     await("the level is known without a majority")
         .atMost(LONG)
-        .until(() -> cluster.get("n1").node().cluster().level() == Feature.ID_RENEWAL.level());
+        .until(() -> cluster.get("n1").node().cluster().level() == FormatLevel.BASE);
     CompletionStage<ProposalResult<String>> waiting =
         at("n1").renewingSession().propose("a", "a", HOUR);
     cluster.down("n1");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -33,23 +32,6 @@ class StoreMemoryTest {
 
   private Incarnation at(String address) {
     return Optional.ofNullable(machines.up.get(address)).orElseThrow();
-  }
-
-  @Test
-  void fallenLevel_isWrittenAtOnce() {
-    startAll();
-    Incarnation process = at("a1");
-    process.written();
-    assertThat(process.writing).isNull();
-    process.memory.heardLevel("n2", 6);
-    process.memory.heardLevel("n3", 6);
-
-    process.memory.heardLevel("n2", 5);
-    process.memory.heardLevel("n3", 0);
-    process.execute(process.memory.flush());
-    process.written();
-
-    assertThat(first.notes.upgraded()).contains(Map.of("n2", 5));
   }
 
   @Test

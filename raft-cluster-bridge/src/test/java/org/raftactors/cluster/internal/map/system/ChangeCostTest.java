@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.system.Plan.Phase;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 class ChangeCostTest {
   private static final PartitionId P1 = new PartitionId(1);
@@ -30,10 +30,10 @@ class ChangeCostTest {
   private List<Integer> entriesWith(int partitions) {
     log(version -> new SystemCommand.Found(partitions, List.of(TestMap.node(1), TestMap.node(2))));
     for (int number = 1; number <= 2; number++) {
-      MappedNode node = TestMap.node(number, NodeStanding.UP, Feature.RESHAPING.level());
+      MappedNode node = TestMap.node(number, NodeStanding.UP, FormatLevel.BASE);
       log(version -> new SystemCommand.PutNode(version, node));
     }
-    log(version -> new SystemCommand.RaiseLevel(version, Feature.RESHAPING.level()));
+    log(version -> new SystemCommand.RaiseLevel(version, FormatLevel.BASE));
     long split = log(version -> new SystemCommand.PlanSplit(version, P1, 7, "hot"));
     Stream.of(Phase.SWITCHED, Phase.DONE).forEach(phase -> log(Plans.command(split, phase)));
     PartitionId child = map.now().partitions().at(7).id();

@@ -24,7 +24,7 @@ import org.raftactors.cluster.internal.map.placement.Outlook;
 import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.settings.MoveLimits;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** A map whose nodes a test controls. Its moves and plans end when the test says so. */
 public final class Fleet implements Planner.Sight {
@@ -45,9 +45,9 @@ public final class Fleet implements Planner.Sight {
   public Fleet(int partitions, String... zones) {
     List<MappedNode> nodes =
         IntStream.range(0, zones.length)
-            .mapToObj(i -> TestMap.node(i + 1, NodeStanding.UP, Feature.NEWEST_LEVEL).in(zones[i]))
+            .mapToObj(i -> TestMap.node(i + 1, NodeStanding.UP, FormatLevel.NEWEST).in(zones[i]))
             .toList();
-    map = InitialMap.of(partitions, nodes).withLevel(Feature.NEWEST_LEVEL);
+    map = InitialMap.of(partitions, nodes).withLevel(FormatLevel.NEWEST);
   }
 
   public static NodeId node(int number) {
@@ -70,7 +70,7 @@ public final class Fleet implements Planner.Sight {
   /** Adds a node, and plans until it is up. */
   public void join(String zone) {
     MappedNode node =
-        TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, Feature.NEWEST_LEVEL).in(zone);
+        TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, FormatLevel.NEWEST).in(zone);
     apply(new SystemCommand.PutNode(map.version(), node));
     while (requireNonNull(map.node(node.id())).standing() != NodeStanding.UP) {
       settle();

@@ -12,7 +12,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** The way out for n1, a voter of the system partition that holds no other replica. */
 class LeavingVoterTest {
@@ -40,7 +40,7 @@ class LeavingVoterTest {
   /** Leaves n1 to n4 as the voters of the system partition, and n2 to n4 as those of the other. */
   private void leave(List<MappedNode> nodes) {
     map.apply(new SystemCommand.Found(1, nodes));
-    map.apply(new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()));
+    map.apply(new SystemCommand.RaiseLevel(map.version(), FormatLevel.BASE));
     map.apply(
         new SystemCommand.Settled(
             map.version(), ClusterMap.SYSTEM, 9, ids(1, 2, 3, 4), ids(), nodes.size()));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Shorthand for tests of plans, over a map of three nodes with ranges p1 to p4 and named p5. */
 public final class Plans {
@@ -17,10 +17,10 @@ public final class Plans {
 
   public Plans() {
     for (int number = 1; number <= 3; number++) {
-      MappedNode node = TestMap.node(number, NodeStanding.UP, Feature.RESHAPING.level());
+      MappedNode node = TestMap.node(number, NodeStanding.UP, FormatLevel.BASE);
       done(version -> new SystemCommand.PutNode(version, node));
     }
-    done(version -> new SystemCommand.RaiseLevel(version, Feature.RESHAPING.level()));
+    done(version -> new SystemCommand.RaiseLevel(version, FormatLevel.BASE));
     List<SystemCommand.NewReplica> founders =
         map.now().nodes().stream()
             .map(node -> new SystemCommand.NewReplica(node.id(), ReplicaRole.VOTER))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Random histories of splits and merges. */
 public final class ReshapedMaps {
@@ -15,9 +15,8 @@ public final class ReshapedMaps {
   public static List<ClusterMap> draw(Random random, int plans) {
     TestMap map = new TestMap();
     map.apply(
-        new SystemCommand.Found(
-            3, List.of(TestMap.node(1, NodeStanding.UP, Feature.RESHAPING.level()))));
-    map.apply(new SystemCommand.RaiseLevel(map.version(), Feature.RESHAPING.level()));
+        new SystemCommand.Found(3, List.of(TestMap.node(1, NodeStanding.UP, FormatLevel.BASE))));
+    map.apply(new SystemCommand.RaiseLevel(map.version(), FormatLevel.BASE));
     for (int plan = 1; plan <= plans; plan++) {
       MappedPartition one = map.now().partitions().at(random.nextLong());
       PositionRange range = one.range().orElseThrow();

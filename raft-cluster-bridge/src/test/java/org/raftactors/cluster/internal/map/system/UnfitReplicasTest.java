@@ -13,7 +13,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.Planner;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Choice of the replica that goes while others are silent or damaged. */
 class UnfitReplicasTest {
@@ -50,7 +50,7 @@ class UnfitReplicasTest {
     for (MappedNode node : all) {
       map.apply(new SystemCommand.PutNode(map.version(), node.at(node.host(), node.port(), 1)));
     }
-    map.apply(new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()));
+    map.apply(new SystemCommand.RaiseLevel(map.version(), FormatLevel.BASE));
   }
 
   private void factor(int replicas) {

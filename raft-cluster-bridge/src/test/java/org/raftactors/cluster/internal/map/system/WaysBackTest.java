@@ -24,7 +24,7 @@ import org.raftactors.cluster.internal.map.placement.Reports;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.cluster.internal.support.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.SnapshotEffort;
 
 /** Plans that could not end are refused or not begun, and those that are open have a way out. */
@@ -190,7 +190,7 @@ class WaysBackTest {
               "host",
               1,
               "",
-              Feature.NEWEST_LEVEL,
+              FormatLevel.NEWEST,
               true,
               NodeStanding.JOINING,
               Optional.of(node(2)));

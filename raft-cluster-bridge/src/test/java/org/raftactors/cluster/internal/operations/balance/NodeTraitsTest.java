@@ -12,7 +12,7 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.operations.balance.LeaderReport.Traits;
 import org.raftactors.cluster.internal.support.settings.Roster;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 class NodeTraitsTest {
   private static final ClusterMap MAP =
@@ -58,7 +58,7 @@ class NodeTraitsTest {
     ClusterMap map = MAP;
     for (MappedNode node : MAP.nodes()) {
       if (List.of(nodes).contains(node.id().value())) {
-        map = map.with(node.at(node.host(), node.port(), Feature.NEWEST_LEVEL).in("y"));
+        map = map.with(node.at(node.host(), node.port(), FormatLevel.NEWEST).in("y"));
       }
     }
     return map;

@@ -20,7 +20,7 @@ import org.raftactors.cluster.internal.runtime.state.Connections;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.Presence;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** The planner is asked again when anything that it goes by has changed. */
@@ -38,7 +38,7 @@ class NextChangeTest {
 
   @Test
   void leave_goesOn_whenTheTwoOtherNodesAreConnectedAgain() {
-    ClusterMap map = SystemPartitionTest.initial().withLevel(Feature.MEMBER_CHANGES.level());
+    ClusterMap map = SystemPartitionTest.initial().withLevel(FormatLevel.BASE);
     map =
         Planner.after(
             map, new SystemCommand.PutSetting(map.version(), ClusterMap.REPLICATION_FACTOR, "2"));

@@ -29,7 +29,7 @@ import org.raftactors.cluster.internal.map.system.SealedState;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.support.settings.Roster;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Requests, outcomes and events over the maps of four nodes with three partitions. */
 class WishesTest {
@@ -55,7 +55,7 @@ class WishesTest {
                         "h",
                         i,
                         "",
-                        Feature.NEWEST_LEVEL,
+                        FormatLevel.NEWEST,
                         true,
                         NodeStanding.UP))
             .toList();
@@ -82,7 +82,7 @@ class WishesTest {
 
   private Wish grant(Wish wish) {
     Wish.Propose propose = (Wish.Propose) wish.judge(map);
-    map = after(map.withLevel(Math.max(map.level(), propose.level())), propose.command());
+    map = after(map, propose.command());
     return wish;
   }
 

@@ -20,6 +20,7 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
+import org.raftactors.cluster.internal.map.system.OldLevels;
 import org.raftactors.cluster.internal.map.system.PlainMaps;
 import org.raftactors.cluster.internal.map.system.RecoveredMap;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
@@ -28,7 +29,6 @@ import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.operations.recovery.PlannedPartition.Loss;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.log.LogPosition;
-import org.raftactors.internal.support.format.Feature;
 
 class RecoveryPlannerTest {
 
@@ -224,7 +224,7 @@ class RecoveryPlannerTest {
         .extracting(each -> each.id() + " " + each.application().orElse("main"))
         .containsExactly("p1 main", "p3 main", "p4 jobs");
     assertThat(map.lastPartition()).isEqualTo(4);
-    assertThat(map.level()).isEqualTo(Feature.NAMED_APPLICATIONS.level());
+    assertThat(map.level()).isEqualTo(OldLevels.NAMED_APPLICATIONS);
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.raftactors.cluster.internal.runtime.hosting.HostingRules;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.storage.StagedCopy;
 import org.raftactors.internal.commands.reshape.MergeSource;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Decisions of the controller and of a survivor's node about the merge of p2 into p1. */
 class OpenMergeTest {
@@ -38,7 +38,7 @@ class OpenMergeTest {
               new NodeRecord("c", 2, Map.of("n1", "s1"), ""),
               NodeSettings.read(NodeConfigs.of("n1", List.of("n1@127.0.0.1:1"), Path.of("unused")))
                   .roster())
-          .withLevel(Feature.RESHAPING.level());
+          .withLevel(FormatLevel.BASE);
   private final ClusterMap planned =
       after(before, version -> new SystemCommand.PlanMerge(version, SURVIVOR, SOURCE, "test"));
   private final Plan plan = planned.plans().get(0);

@@ -29,7 +29,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.snapshot.SnapshotHeader;
 import org.raftactors.internal.core.membership.Configuration;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Plans that meet a state machine which is out of order for a while. */
@@ -43,7 +43,7 @@ class TroubledPlansTest {
       NodeSettings.read(NodeConfigs.of("n1", List.of("n1@127.0.0.1:1"), Path.of("unused")));
   private final ClusterMap before =
       ClusterMap.initial(new NodeRecord("c", 2, Map.of("n1", "s1"), ""), settings.roster())
-          .withLevel(Feature.RESHAPING.level());
+          .withLevel(FormatLevel.BASE);
 
   @Test
   void split_waits_whileAStateMachineDoesNotServe() {

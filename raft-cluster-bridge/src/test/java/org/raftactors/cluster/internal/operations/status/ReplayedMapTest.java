@@ -25,7 +25,7 @@ import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Readiness of a node that has restarted, and holds nothing but the system partition. */
@@ -92,7 +92,7 @@ class ReplayedMapTest {
 
   @Test
   void node_isNotReady_untilItsMapHasCaughtUp() {
-    restartAt(Feature.RESHAPING.level());
+    restartAt(FormatLevel.BASE);
     assertThat(isReadyWith(status(State.RESTORING, false, 0, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, false, 5, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).isFalse();
@@ -102,30 +102,29 @@ class ReplayedMapTest {
 
   @Test
   void node_isReady_withoutALeaderOfTheSystemPartition() {
-    restartAt(Feature.RESHAPING.level());
+    restartAt(FormatLevel.BASE);
     assertThat(isReadyWith(status(State.RUNNING, false, 9, false))).isTrue();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).as("led again").isFalse();
   }
 
   @Test
   void node_isNotReady_whileItsSystemPartitionHasFailed() {
-    restartAt(Feature.RESHAPING.level());
+    restartAt(FormatLevel.BASE);
     assertThat(isReadyWith(status(State.FAILED, false, 9, false))).isFalse();
   }
 
   @Test
   void node_waitsForItsMap_onceItLearnsOfChangesThatItMissed() {
-    restartAt(Feature.MEMBER_CHANGES.level());
+    restartAt(FormatLevel.BASE);
     assertThat(isReadyWith(status)).isTrue();
     state.follow(
-        Whereabouts.of(
-            SystemPartitionTest.initial().withLevel(Feature.RESHAPING.level()).withVersion(3)));
+        Whereabouts.of(SystemPartitionTest.initial().withLevel(FormatLevel.BASE).withVersion(3)));
     assertThat(isReadyWith(status)).isFalse();
   }
 
   @Test
   void node_needsNoMap_beforeAnyPartitionHasChanged() {
-    restartAt(Feature.MEMBER_CHANGES.level());
+    restartAt(FormatLevel.BASE);
     assertThat(isReadyWith(status)).isTrue();
   }
 }

@@ -12,7 +12,7 @@ import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Findings for a partition whose logs name other replicas than the map of the asked node. */
 class ChangedVotersTest {
@@ -35,7 +35,7 @@ class ChangedVotersTest {
 
   /** The voters r1 and r3 were settled at index 100. Then r3 has ended, and r1 is to move to r4. */
   private void beginMoveWithoutALeader() {
-    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
+    scene.map = scene.map.withLevel(FormatLevel.BASE);
     scene.map =
         Planner.after(scene.map, new SystemCommand.Settled(0, P1, 100, R1_AND_R3, List.of(), 3));
     NewReplica added = new NewReplica(new NodeId("n2"), ReplicaRole.VOTER);

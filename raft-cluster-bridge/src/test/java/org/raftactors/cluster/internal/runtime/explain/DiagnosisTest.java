@@ -28,7 +28,7 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.runtime.explain.NodeAnswer.Kind;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.MachineCondition;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.WriteAlarms;
 
 /** Findings for states that are hard to hold still in a real cluster, and their absence. */
@@ -72,7 +72,7 @@ class DiagnosisTest {
   @Test
   void openMove_isTold_withItsWait() {
     PartitionId id = new PartitionId(1);
-    ClusterMap map = scene.map.withLevel(Feature.RESHAPING.level());
+    ClusterMap map = scene.map.withLevel(FormatLevel.BASE);
     Optional<ReplicaId> leaving = Optional.of(new ReplicaId(3));
     scene.map =
         Planner.after(map, new SystemCommand.Assign(map.version(), id, Optional.empty(), leaving));
@@ -86,7 +86,7 @@ class DiagnosisTest {
 
   @Test
   void openSplit_isTold_withItsReasonAndItsWait() {
-    ClusterMap map = scene.map.withLevel(Feature.RESHAPING.level());
+    ClusterMap map = scene.map.withLevel(FormatLevel.BASE);
     scene.map =
         Planner.after(
             map, new SystemCommand.PlanSplit(map.version(), new PartitionId(1), 9, "it is busy"));
@@ -483,14 +483,11 @@ class DiagnosisTest {
             0,
             Optional.of(List.of("a.Pay")),
             Optional.of("'ann'"));
-    var facts =
-        Optional.of(new NodeFacts.Recording(List.of(failures), 2, Optional.of("n3 is old")));
+    var facts = Optional.of(new NodeFacts.Recording(List.of(failures), 2));
     n2.life =
         new NodeFacts.Life(true, false, "", false, 0, 0, 0, Optional.empty(), 0, false, facts);
 
-    assertThat(found())
-        .containsExactly(
-            "CRITICAL level-not-raised", "WARNING commands-failing n2", "WARNING outcomes-void n2");
+    assertThat(found()).containsExactly("WARNING commands-failing n2", "WARNING outcomes-void n2");
     assertThat(scene.explain(Optional.empty()).findings())
         .extracting(Finding::text)
         .contains(

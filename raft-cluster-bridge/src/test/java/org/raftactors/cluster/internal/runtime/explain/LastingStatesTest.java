@@ -16,7 +16,7 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.MachineCondition;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.Setbacks;
 
 /** A state that does not end by itself has a finding, and no finding tells the operator to wait. */
@@ -35,7 +35,7 @@ class LastingStatesTest {
   private final Scene.Node n3 = scene.node(3);
 
   LastingStatesTest() {
-    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
+    scene.map = scene.map.withLevel(FormatLevel.BASE);
   }
 
   private void apply(SystemCommand command) {

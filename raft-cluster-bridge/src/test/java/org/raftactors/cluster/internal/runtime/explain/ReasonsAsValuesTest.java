@@ -139,9 +139,8 @@ class ReasonsAsValuesTest {
     assertThat(older.replicas().get(0).inner().orElseThrow().failure()).isEmpty();
     assertThat(older.replicas().get(0).failure()).isEqualTo(FailureCode.APPLY_FAILED);
     assertThat(older.belonging().orElseThrow().ignored().get(0).joiner()).isEmpty();
-    PlacementFacts placement = older.placement().orElseThrow();
-    assertThat(placement.waits()).isEmpty();
-    waits.forEach((plan, wait) -> assertThat(placement.waitOf(plan, scene.map)).contains(wait));
+    PlacementFacts placement = facts.placement().orElseThrow();
+    waits.forEach((plan, wait) -> assertThat(placement.waitOf(plan)).contains(wait));
   }
 
   private static NodeFacts.Ignored joiner(String reason, Optional<Boolean> flag) {

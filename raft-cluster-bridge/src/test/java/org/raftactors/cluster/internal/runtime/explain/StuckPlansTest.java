@@ -20,7 +20,7 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SealedState;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Plans that do not end by themselves are warnings with cause and remedy, and never "Wait". */
 class StuckPlansTest {
@@ -30,7 +30,7 @@ class StuckPlansTest {
   private final Scene scene = new Scene(2);
 
   StuckPlansTest() {
-    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
+    scene.map = scene.map.withLevel(FormatLevel.BASE);
   }
 
   private void apply(SystemCommand command) {

@@ -31,7 +31,7 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.core.log.LogPosition;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.requests.StartReplica;
 
@@ -127,7 +127,7 @@ class BackgroundStartsTest {
 
   @Test
   void partitionsWithData_hurry_whenTheyMayHaveCalls() {
-    state.follow(state.map().withLevel(Feature.CALLS.level()));
+    state.follow(state.map().withLevel(FormatLevel.BASE));
 
     assertThat(startedIn(1, 0)).hasSize(20).containsAll(WITH_DATA);
   }

@@ -79,7 +79,7 @@ class ContactsTest {
   @Test
   void nodeWithoutAMappedAddress_isStillProbed_afterItsInformantHasFallenSilent() {
     ClusterMap restored = MAP.with(Objects.requireNonNull(MAP.node(new NodeId("n3"))).at("", 0, 0));
-    List<Detour> guesses = List.of(new Detour("n3", "c", 1, false));
+    List<Detour> guesses = List.of(new Detour("n3", "c", 1));
     contacts.heard(
         new Place("a", 1),
         new Heard(
@@ -204,8 +204,7 @@ class ContactsTest {
   @Test
   void addressThatAnotherNodeGuesses_isProbedButUsedOnlyAfterAnAnswer() {
     Place moved = new Place("moved", 1);
-    contacts.heard(
-        new Place("a", 1), introduction("n1", List.of(new Detour("n3", "moved", 1, false))));
+    contacts.heard(new Place("a", 1), introduction("n1", List.of(new Detour("n3", "moved", 1))));
     assertThat(contacts.nextRound(MAP)).contains(moved);
     assertThat(way("n3").place()).isEqualTo(new Place("c", 1));
     hear("moved", "n3", "own");
@@ -218,16 +217,16 @@ class ContactsTest {
   }
 
   @Test
-  void plainPathOfAnOlderNode_isUsedOnlyWhileAnotherNodeVouchesForIt() {
-    List<Detour> detours = List.of(new Detour("n3", "moved", 1, true));
+  void detour_isUsedOnlyWhileAnotherNodeVouchesForIt() {
+    List<Detour> detours = List.of(new Detour("n3", "moved", 1));
     contacts.heard(
         new Place("a", 1),
         new Heard(
             new NodeId("n1"), List.of("own"), detours, List.of(), false, List.of(), List.of()));
-    assertThat(way("n3").plain()).isTrue();
+    assertThat(way("n3").place()).isEqualTo(new Place("moved", 1));
     assertThat(contacts.nextRound(MAP)).contains(new Place("moved", 1));
     rounds(1, () -> {});
-    assertThat(way("n3").plain()).isFalse();
+
     assertThat(way("n3").place()).isEqualTo(new Place("c", 1));
   }
 }

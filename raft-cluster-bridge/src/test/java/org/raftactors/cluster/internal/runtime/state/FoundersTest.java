@@ -15,7 +15,7 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
 import org.raftactors.cluster.internal.support.settings.Roster;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** The first level of a cluster whose initial nodes may run different releases. */
 class FoundersTest {
@@ -29,36 +29,33 @@ class FoundersTest {
   @ParameterizedTest
   @CsvSource({
     "8, 8, the same release",
-    "7, 7, release 0.6.0",
-    "6, 0, release 0.5.0",
     "99, 8, a later release",
-    "7 8, 7, an upgrade",
-    "6 8, 0, an upgrade from a release without offers",
-    "8 7, 7, a node that goes back",
-    "8 6, 0, a node that goes back to a release without offers"
+    "0, 0, a node without an offer",
+    "0 8, 0, an offer that comes late",
+    "8 0, 0, an offer that is taken back"
   })
   void emptyCluster_beginsAtALevelThatEveryFounderHasAlwaysRead(
       String hellos, int level, String which) {
-    founders.beganEmpty("n1", Optional.of("a"));
+    founders.beganEmpty("n1", "a");
     Stream.of(hellos.split(" ", -1)).map(Integer::valueOf).forEach(this::hear);
 
-    assertThat(founders.level(initial)).as(which).isEqualTo(level);
-    assertThat(founders.command(initial).level().isPresent()).as(which).isEqualTo(level > 0);
+    assertThat(founders.command(initial).level().orElse(0)).as(which).isEqualTo(level);
+    assertThat(founders.level(initial)).as(which).isEqualTo(FormatLevel.BASE);
   }
 
   @Test
   void firstMap_hasEachFoundersOwnLevelAndZone() {
-    founders.beganEmpty("n1", Optional.of("a"));
-    hear(7);
+    founders.beganEmpty("n1", "a");
+    hear(99);
 
     List<MappedNode> nodes = founders.command(initial).nodes();
-    assertThat(nodes).map(MappedNode::level).containsExactly(Feature.NEWEST_LEVEL, 7);
+    assertThat(nodes).map(MappedNode::level).containsExactly(FormatLevel.NEWEST, 99);
     assertThat(nodes).map(MappedNode::zone).containsExactly("a", "b");
   }
 
   @Test
   void cluster_beginsAtLevelZero_unlessThisProcessHasSeenItBeginEmpty() {
-    hear(Feature.NEWEST_LEVEL);
+    hear(FormatLevel.NEWEST);
 
     assertThat(founders.command(initial).level()).isEmpty();
   }
@@ -83,6 +80,7 @@ class FoundersTest {
             Optional.empty(),
             0,
             Optional.empty(),
-            Optional.of("b").filter(any -> Feature.FOUNDING_LEVEL.isIn(level))));
+            Optional.of("b").filter(any -> level > 0),
+            true));
   }
 }

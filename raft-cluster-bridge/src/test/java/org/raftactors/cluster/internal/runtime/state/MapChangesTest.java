@@ -1,11 +1,13 @@
 package org.raftactors.cluster.internal.runtime.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -15,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
-import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.internal.client.ClientEngine;
@@ -24,9 +25,9 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.Fleet;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
-import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.requests.BatchResults;
 import org.raftactors.internal.support.requests.ProposeBatch;
@@ -65,20 +66,26 @@ class MapChangesTest {
   }
 
   @Test
-  void raise_advisesARetry_whileARestoredNodeHasNoAddress() {
-    ClusterMap usual = new Fleet(1, "a").map.withVersion(1);
-    ClusterMap restored = usual.withLevel(0).with(usual.nodes().get(0).at("", 0, 0));
-    state.follow(restored);
+  void change_waitsUntilTheLevelIsRaised_andTheRaiseDoesNot() {
+    ClusterMap old = new Fleet(1, "a").map.withLevel(2).withVersion(1);
+    state.follow(old);
     var client = new ClientEngine(kit.system(), settings.client(), new ToTheLeader(), 10_000);
-    var answer = new MapChanges(state, client, kit.system()).raise(1, "formats", PATIENCE);
-    ProposeBatch batch = leader.expectMessageClass(ProposeBatch.class, PATIENCE);
+    var changes = new MapChanges(state, client, kit.system());
+    List<Integer> levels = new CopyOnWriteArrayList<>();
+    var unusedChange =
+        changes.change(
+            map -> {
+              levels.add(map.level());
+              return Optional.empty();
+            },
+            PATIENCE);
+    var unusedRaise =
+        changes.changeAtAnyLevel(map -> state.levels().next(map, FormatLevel.BASE), PATIENCE);
+    leader.expectMessageClass(ProposeBatch.class, PATIENCE);
 
-    SystemCommand step = state.releases().gate().next(restored, 1).orElseThrow();
-    byte[] refusal = SystemMachine.CODECS.result().encode(SystemMachine.answer(restored, step));
-    var result = new ProposalResult.Committed<>(refusal, new Token(ClusterMap.SYSTEM, 1, 1, 2));
-    batch.replyTo().tell(new BatchResults(batch.id(), 0, List.of(result)));
-
-    assertThat(answer).succeedsWithin(PATIENCE).asString().contains("Try again");
+    state.follow(old.withLevel(FormatLevel.BASE));
+    await().atMost(PATIENCE).until(() -> !levels.isEmpty());
+    assertThat(levels).containsOnly(FormatLevel.BASE);
   }
 
   private final class ToTheLeader implements Routes {

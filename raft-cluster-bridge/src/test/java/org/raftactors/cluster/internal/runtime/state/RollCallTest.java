@@ -7,20 +7,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
-import org.raftactors.cluster.internal.map.bootstrap.Greeting;
-import org.raftactors.cluster.internal.map.rollback.StoreNews;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
-import org.raftactors.cluster.internal.support.formation.ClusterView;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 class RollCallTest {
@@ -40,25 +35,6 @@ class RollCallTest {
     return call.nodes().stream().map(MappedNode::id).toList();
   }
 
-  /** Notes a hello of the lowest level, or a hello of release 0.1.0. */
-  private void hear(NodeId node, boolean firstRelease) {
-    StoreNews news =
-        new StoreNews("", List.of(), 0, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
-    state
-        .releases()
-        .heard(
-            node,
-            new NodeCommand.Hello(
-                NodeCommand.VERSION,
-                "n1",
-                1,
-                1,
-                false,
-                new Greeting(node.value(), "s", List.of(), 1, Optional.empty(), true, true, ""),
-                new ClusterView(ClusterView.Standing.NONE, "", List.of(), 0),
-                Optional.of(news).filter(any -> !firstRelease)));
-  }
-
   @Test
   void nodes_areLeftOut_ifTheyAreSilentOrHaveLeft() {
     for (int i = 0; i <= Presence.MISSED_HELLOS; i++) {
@@ -69,18 +45,6 @@ class RollCallTest {
     ClusterMap map = state.map().with(state.map().nodes().get(2).as(NodeStanding.GONE));
 
     assertThat(ids(RollCall.ofPresent(state, map))).containsExactly(N1, N2);
-  }
-
-  @Test
-  void nodes_areChosenByTheReleasesInTheirHellos() {
-    hear(N2, false);
-    hear(N3, true);
-    ClusterMap map = state.map().with(state.map().nodes().get(3).at("h4", 1, Feature.NEWEST_LEVEL));
-    RollCall present = RollCall.ofPresent(state, map);
-
-    assertThat(ids(present.withoutFirstRelease())).containsExactly(N1, N2, N4);
-    assertThat(ids(present.knownToRead(Feature.MEMBER_CHANGES))).containsExactly(N1, N2);
-    assertThat(ids(present.knownToRead(Feature.RESHAPING))).containsExactly(N1);
   }
 
   @Test
