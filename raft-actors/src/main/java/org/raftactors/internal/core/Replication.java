@@ -150,7 +150,10 @@ final class Replication {
         state.configuration(), voter -> voter.equals(state.self) || voter.equals(other));
   }
 
-  /** Without this heartbeat, a follower that has just started would compare its log with the leader's only at the next one, and its read would wait. */
+  /**
+   * Without this heartbeat, a follower that has just started would compare its log with the
+   * leader's only at the next one, and its read would wait.
+   */
   void tellCommit(ReplicaId reader, long readIndex) {
     Progress progress = followers.get(reader);
     if (progress != null && progress.toldCommit() < readIndex) {

@@ -28,6 +28,7 @@ import org.raftactors.TransferLeadership;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -66,11 +67,16 @@ class DeferredStartTest {
   private volatile boolean hadJournals;
   private volatile Duration leap = Duration.ZERO;
 
-  private final class Surroundings implements ReplicaLookup, DeferredStart {
+  private final class Surroundings implements ReplicaLookup, ReplicaNode, DeferredStart {
     private final ReplicaId self;
 
     Surroundings(ReplicaId self) {
       this.self = self;
+    }
+
+    @Override
+    public ReplicaNode node() {
+      return this;
     }
 
     @Override

@@ -46,7 +46,6 @@ public final class ExactlyOnceClient {
   public static String settings(Path snapshots, int keptEntries) {
     return """
     raft-actors.partition {
-      hosted-entries = on
       snapshot-store = "org.raftactors.snapshot.LocalSnapshotStore$Factory"
       snapshot-directory = "%s"
       snapshots-kept = 1

@@ -2,22 +2,16 @@ package org.raftactors.internal.actor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.raftactors.internal.actor.ExactlyOnceClient.HOUR;
 import static org.raftactors.internal.actor.ExactlyOnceClient.body;
 import static org.raftactors.internal.actor.ExactlyOnceClient.text;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +52,6 @@ import org.raftactors.internal.core.once.ResultList;
 import org.raftactors.internal.support.memory.TableBudget;
 import org.raftactors.internal.support.requests.ExactlyOnceResult;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
-import org.slf4j.LoggerFactory;
 
 /** Sessions, request ids, tickets and timers in real replicas, with snapshots in files. */
 class ExactlyOnceEntriesTest {
@@ -378,39 +371,6 @@ class ExactlyOnceEntriesTest {
     assertThat(List.of(first, third))
         .map(each -> text(client.send(each)))
         .containsExactly("1", "3");
-  }
-
-  @Test
-  void leader_takesNone_unlessTheyAreAdmitted() {
-    create(1, "raft-actors.partition.hosted-entries = off", Ledger::new);
-    partition.start(ONE);
-
-    assertThat(word(client.offer(new Open(HOUR).encode()).get(0))).isEqualTo("UNAVAILABLE");
-    assertThat(log(ONE)).isEmpty();
-  }
-
-  @Test
-  @Tag("long")
-  void leader_warnsOfItsRefusal_whenItLasts() {
-    create(1, "raft-actors.partition.hosted-entries = off", Ledger::new);
-    partition.start(ONE);
-    Logger logger = (Logger) LoggerFactory.getLogger("org.raftactors.actor.events");
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.list = new CopyOnWriteArrayList<>();
-    lines.start();
-    logger.addAppender(lines);
-    BooleanSupplier warnsAtRefusal =
-        () -> {
-          client.offer(new Open(HOUR).encode());
-          return lines.list.stream()
-              .anyMatch(line -> line.getFormattedMessage().contains("hosted-entries"));
-        };
-    try {
-      assertThat(warnsAtRefusal.getAsBoolean()).isFalse();
-      await().atMost(Duration.ofMinutes(1)).until(warnsAtRefusal::getAsBoolean);
-    } finally {
-      logger.detachAppender(lines);
-    }
   }
 
   @Test

@@ -90,11 +90,7 @@ class FencedRequestsTest {
   private interface Request extends Function<ActorRef<Object>, RaftPartition.Command> {}
 
   private final TestPartition partition =
-      new TestPartition(
-          kit,
-          1,
-          "raft-actors.partition { hosted-entries = on, lease-reads = on }",
-          () -> new Divisible());
+      new TestPartition(kit, 1, "raft-actors.partition.lease-reads = on", () -> new Divisible());
 
   @BeforeEach
   void start() {
@@ -212,7 +208,7 @@ class FencedRequestsTest {
     TestPartition.await(() -> partition.describe(R1).snapshotGeneration() == 2);
     partition.stop(R1);
     // Without leases, which forbid the shortened first election of a test.
-    partition.reconfigure("raft-actors.partition.hosted-entries = on");
+    partition.reconfigure("");
     start();
 
     assertThat(partition.describe(R1).generation()).isEqualTo(2);

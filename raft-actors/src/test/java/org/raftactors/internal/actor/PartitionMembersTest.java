@@ -20,8 +20,6 @@ import org.raftactors.Rejection;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
-import org.raftactors.internal.core.message.HeartbeatAck;
-import org.raftactors.internal.support.codec.PeerMessage;
 
 /** Members come and go while the others work; all messages go through bytes. */
 @Tag("long")
@@ -74,36 +72,6 @@ class PartitionMembersTest {
       stopped.set(true);
       return Await.done(committed);
     }
-  }
-
-  @Test
-  void request_isRefused_whileAMemberRunsAnOlderRelease() {
-    TestPartition partition = TestPartition.started(kit, 3);
-    ReplicaId older = partition.other(partition.awaitLeader());
-    List<ReplicaId> others = partition.ids().stream().filter(id -> !id.equals(older)).toList();
-    partition.stop(older);
-    TestPartition.await(
-        () -> {
-          ReplicaId leader = partition.awaitLeader();
-          partition.ref(leader).tell(answerOfTheFirstRelease(partition, older, leader));
-          return partition.askForMembers(leader, others, List.of())
-                  instanceof MembersResult.Refused refused
-              && refused.reason().contains(older + " runs a release that cannot");
-        });
-    partition.changeMembers(partition.ids(), List.of()); // which they are
-
-    partition.start(older); // upgraded
-    partition.changeMembers(others, List.of());
-    partition.stopAll();
-  }
-
-  private static PeerMessage answerOfTheFirstRelease(
-      TestPartition partition, ReplicaId from, ReplicaId to) {
-    return new PeerMessage(
-        PeerMessage.group(partition.spec(to)),
-        from,
-        to,
-        new HeartbeatAck(0, HeartbeatAck.NO_ROUND));
   }
 
   @Test

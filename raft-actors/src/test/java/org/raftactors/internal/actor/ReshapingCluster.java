@@ -46,7 +46,6 @@ final class ReshapingCluster implements AutoCloseable {
   private static final String SETTINGS =
       """
       raft-actors.partition {
-        hosted-entries = on
         heartbeat-interval = 25ms
         election-timeout-min = 300ms
         election-timeout-max = 600ms

@@ -28,6 +28,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.commands.reshape.Birth;
@@ -201,7 +202,7 @@ final class ReshapingNode {
                 : Optional.empty());
   }
 
-  private final class Surroundings implements ReplicaLookup, ReshapeWatch {
+  private final class Surroundings implements ReplicaLookup, ReplicaNode, ReshapeWatch {
     private final long partition;
     private final @Nullable Birth birth;
 
@@ -212,6 +213,11 @@ final class ReshapingNode {
 
     private void hear(String call) {
       heard.add("p" + partition + " " + call);
+    }
+
+    @Override
+    public ReplicaNode node() {
+      return this;
     }
 
     @Override

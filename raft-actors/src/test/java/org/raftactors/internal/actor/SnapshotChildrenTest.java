@@ -201,7 +201,7 @@ class SnapshotChildrenTest {
     Awaitility.await().atMost(CEILING).until(() -> leader.snapshots.list().usable().size() == 2);
 
     List<Boolean> begun = new ArrayList<>();
-    SnapshotSender.Order order = new SnapshotSender.Order(TWO, follower.self, 25, 1, true);
+    SnapshotSender.Order order = new SnapshotSender.Order(TWO, follower.self, 25, 1);
     leader.self.tell(
         new Do(
             children -> {
@@ -228,7 +228,7 @@ class SnapshotChildrenTest {
     leader.apply(1, 10);
     leader.event(SnapshotEvent.Saved.class);
     TestProbe<RaftPartition.Command> silent = kit.createTestProbe();
-    SnapshotSender.Order order = new SnapshotSender.Order(TWO, silent.ref(), 5, 1, true);
+    SnapshotSender.Order order = new SnapshotSender.Order(TWO, silent.ref(), 5, 1);
     leader.self.tell(new Do(children -> children.send(order)));
     silent.expectMessageClass(SnapshotMessage.class, CEILING);
     leader.self.tell(new Do(SnapshotChildren::stopSending));

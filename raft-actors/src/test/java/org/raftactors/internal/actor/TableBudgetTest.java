@@ -8,7 +8,6 @@ import static org.raftactors.internal.actor.ExactlyOnceClient.text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -30,7 +29,6 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -61,12 +59,7 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 @Tag("long")
 class TableBudgetTest {
   @RegisterExtension
-  static final TestSystem kit =
-      new TestSystem(
-          """
-          raft-actors.partition.hosted-entries = on
-          raft-actors.tables.memory = 64 KiB
-          """);
+  static final TestSystem kit = new TestSystem("raft-actors.tables.memory = 64 KiB");
 
   private static final long KEEP = Duration.ofMinutes(10).toMillis();
   private static final Id TIMER = new Id(9, 9);
@@ -76,7 +69,6 @@ class TableBudgetTest {
   private final AtomicLong skippedMillis = new AtomicLong();
   private final AtomicLong wrongByMillis = new AtomicLong();
   private final TableBudget budget = TableBudget.get(kit.system());
-  private volatile boolean thirdRelease = true;
 
   @SuppressWarnings("NullAway.Init") // by start
   private ActorRef<RaftPartition.Command> replica;
@@ -96,18 +88,6 @@ class TableBudgetTest {
             return System.currentTimeMillis() + skippedMillis.get() + wrongByMillis.get();
           }
         };
-    ReplicaLookup lookup =
-        new ReplicaLookup() {
-          @Override
-          public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId other) {
-            return Optional.empty();
-          }
-
-          @Override
-          public boolean admitsThirdReleaseEntries() {
-            return thirdRelease;
-          }
-        };
     ReplicaEnvironment environment =
         RealEnvironments.of(
             clock,
@@ -124,7 +104,7 @@ class TableBudgetTest {
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
             partition -> new Ledger(),
             failure -> false,
-            environment.with(lookup));
+            environment);
     replica = kit.spawn(PartitionParent.create(blueprint, Map.of()));
     await().atMost(TestPartition.CEILING).until(() -> status().leaderPublished());
   }
@@ -237,18 +217,6 @@ class TableBudgetTest {
     assertThat(budget.usage().ids()).isEqualTo(1);
     awaitEntryAfter(KEEP / 2 + 1_000);
     assertThat(answer(payment(1))).isEqualTo("2");
-  }
-
-  @Test
-  void id_expiresStepByStep_whileAnOlderReleaseMayReadTheLog() {
-    thirdRelease = false;
-    answer(new Once(0, new Id(1, 1), 0, 6 * ExactlyOnceTable.MAX_STEP_MILLIS, body("pay")));
-    awaitEntryAfter(KEEP);
-    assertThat(budget.usage().ids()).isEqualTo(1);
-    for (int step = 0; step < 5 && budget.usage().ids() > 0; step++) {
-      awaitEntryAfter(ExactlyOnceTable.MAX_STEP_MILLIS + 1_000);
-    }
-    assertThat(budget.usage().ids()).isZero();
   }
 
   @Test

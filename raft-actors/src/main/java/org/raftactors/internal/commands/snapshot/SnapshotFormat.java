@@ -35,8 +35,8 @@ import org.raftactors.internal.core.membership.ConfigurationFormat;
  * <p>The check of a chunk and of the trailer covers the header's check and the chunk's number too:
  * a chunk in another place, or in another file, does not pass. Other kinds of chunks are refused.
  *
- * <p>Version 2 is written only if voters and learners do not say everything about the members. Version 3 is written only if there is
- * exactly-once state.
+ * <p>Version 2 is written only if voters and learners do not say everything about the members.
+ * Version 3 is written only if there is exactly-once state.
  */
 final class SnapshotFormat {
 

@@ -8,7 +8,8 @@ import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.Payload;
 
 /**
- * What a leader has made of a request before the log. It is version 4 of an exactly-once entry. A <i>round</i> is the entries that a leader has evaluated together.
+ * What a leader has made of a request before the log. It is version 4 of an exactly-once entry. A
+ * <i>round</i> is the entries that a leader has evaluated together.
  *
  * <pre>
  * version, dropped sections, id slot (1 byte each), place in the round (4), quiet seconds (4),

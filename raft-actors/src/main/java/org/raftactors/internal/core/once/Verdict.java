@@ -134,8 +134,7 @@ public sealed interface Verdict {
 
     /**
      * The text of a foreign key whose refusal is not kept. The position follows as a decimal
-     * number. In the field for the reason, it would use up the request's id or
-     * ticket.
+     * number. In the field for the reason, it would use up the request's id or ticket.
      */
     private static final String FOREIGN_KEY = "key-not-owned:";
 

@@ -2,6 +2,9 @@ package org.raftactors.internal.actor.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -21,19 +23,17 @@ import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.membership.Configuration;
-import org.raftactors.internal.core.membership.ConfigurationFormat;
 import org.raftactors.internal.core.message.AppendAccepted;
 import org.raftactors.internal.core.message.AppendRequest;
 import org.raftactors.internal.core.message.Heartbeat;
 import org.raftactors.internal.core.message.HeartbeatAck;
 import org.raftactors.internal.core.message.RaftMessage;
 import org.raftactors.internal.core.message.TimeoutNow;
-import org.raftactors.internal.core.reshape.Attachment;
-import org.raftactors.internal.core.reshape.AttachmentFormat;
 import org.raftactors.internal.network.link.ReplicaLinks;
 import org.raftactors.internal.support.codec.LinkAddress;
 import org.raftactors.internal.support.codec.PeerMessage;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
+import org.slf4j.LoggerFactory;
 
 /** Which way messages go, and which are not for this replica. */
 class PeersTest {
@@ -315,36 +315,6 @@ class PeersTest {
     assertThat(direct.getAllReceived()).hasSize(1);
   }
 
-  /** A released node would take them for damage, and close the links of all partitions. */
-  @Test
-  void membersInTheLog_goToThoseWhoCanReadThem() {
-    Payload members = Payload.of(ConfigurationFormat.writeEntry(Configuration.ofVoters(IDS)));
-    LogEntry change = new LogEntry(1, 1, 0, EntryKind.CONFIGURATION, members);
-    LogEntry command = new LogEntry(1, 1, 0, EntryKind.COMMAND, Payload.EMPTY);
-    RaftMessage withChange = new AppendRequest(1, LogPosition.ZERO, List.of(change), 0);
-    RaftMessage without = new AppendRequest(1, LogPosition.ZERO, List.of(command), 0);
-
-    peers.send(TWO, withChange, 0); // nobody knows yet
-    assertThat(peers.isOfOlderRelease(TWO)).isFalse();
-    assertThat(peers.accepts(fromTwo(), 10)).isTrue();
-    peers.send(TWO, withChange, 10);
-    assertThat(peers.isOfOlderRelease(TWO)).isTrue();
-    assertThat(direct.hasMessages()).isFalse();
-    assertThat(stable.hasMessages()).isFalse();
-    peers.send(TWO, without, 10);
-    assertThat(direct.getAllReceived()).hasSize(1);
-
-    peers.send(TWO, new HeartbeatAck(1, 6), 11);
-    int level = ((PeerMessage) stable.receiveMessage()).level(); // of this release
-    PeerMessage upgraded =
-        new PeerMessage(
-            PeerMessage.group(spec), TWO, ONE, null, THEIRS, new HeartbeatAck(1, 7), level);
-    assertThat(peers.accepts(upgraded, 11)).isTrue();
-    peers.send(TWO, withChange, 11);
-    assertThat(peers.isOfOlderRelease(TWO)).isFalse();
-    assertThat(direct.getAllReceived()).hasSize(1);
-  }
-
   @Test
   void misdirectedMessages_areNotAccepted() {
     long group = PeerMessage.group(spec);
@@ -365,37 +335,61 @@ class PeersTest {
   private static final long GROUP_OF_CLUSTER_7 = 2974602053068531283L;
 
   @Test
-  void exactlyOnceEntries_goToThoseWhoCanReadThem() {
+  void answers_tellThePeerLevel() {
+    peers.send(TWO, new HeartbeatAck(1, 6), 0);
+
+    assertThat(((PeerMessage) stable.receiveMessage()).level()).isEqualTo(FormatLevel.NEWEST_PEER);
+  }
+
+  @Test
+  void peerLevel_isThatOfTheLastAnswer() {
+    assertThat(peers.reads(TWO, FormatLevel.BASE_PEER)).isFalse();
+    answerAt(FormatLevel.BASE_PEER + 1);
+    assertThat(peers.reads(TWO, FormatLevel.BASE_PEER + 1)).isTrue();
+    answerAt(FormatLevel.BASE_PEER);
+    assertThat(peers.reads(TWO, FormatLevel.BASE_PEER + 1)).isFalse();
+    assertThat(peers.reads(TWO, FormatLevel.BASE_PEER)).isTrue();
+  }
+
+  @Test
+  void entries_goToEveryReplica_unlessItsReleaseIsUnsupported() {
     LogEntry entry = new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.EMPTY);
-    for (int level : new int[] {0, 1, Feature.NEWEST_PEER_LEVEL, 1}) {
-      assertThat(
-              peers.accepts(
-                  new PeerMessage(
-                      PeerMessage.group(spec), TWO, ONE, null, null, new HeartbeatAck(1, 7), level),
-                  0))
-          .isTrue();
-      peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
-      assertThat(stable.getAllReceived()).hasSize(level > 1 ? 1 : 0);
-      assertThat(peers.reads(TWO, Feature.HOSTED_ENTRIES)).isEqualTo(level > 1);
+    RaftMessage append = new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0);
+    peers.send(TWO, append, 0);
+    assertThat(stable.getAllReceived()).as("before any answer").hasSize(1);
+
+    for (int level : new int[] {0, FormatLevel.BASE_PEER, FormatLevel.BASE_PEER - 1}) {
+      answerAt(level);
+      peers.send(TWO, append, 0);
+      assertThat(stable.getAllReceived()).hasSize(level == FormatLevel.BASE_PEER ? 1 : 0);
+      peers.send(TWO, HEARTBEAT, 0);
+      assertThat(stable.getAllReceived()).as("its answer shows an upgrade").hasSize(1);
     }
   }
 
   @Test
-  @DisplayName("114: an attachment is sent only to a release that can execute it")
-  void attachments_goToThoseWhoCanReadThem() {
-    byte[] seal =
-        ConfigurationFormat.writeEntry(
-            Configuration.ofVoters(List.of(ONE, TWO)),
-            AttachmentFormat.write(new Attachment.Seal(1, 2)));
-    LogEntry entry = new LogEntry(1, 1, 0, EntryKind.CONFIGURATION, Payload.of(seal));
-    for (int level :
-        new int[] {0, Feature.RESHAPING.peerLevel(), Feature.HOSTED_ENTRIES.peerLevel()}) {
-      peers.accepts(
-          new PeerMessage(
-              PeerMessage.group(spec), TWO, ONE, null, null, new HeartbeatAck(1, 7), level),
-          0);
-      peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
-      assertThat(stable.getAllReceived()).hasSize(level == Feature.RESHAPING.peerLevel() ? 1 : 0);
+  void unsupportedRelease_isLoggedOnce_withTheStepsToTake() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Peers.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      answerAt(FormatLevel.BASE_PEER);
+      answerAt(FormatLevel.BASE_PEER - 1);
+      answerAt(FormatLevel.BASE_PEER - 1);
+    } finally {
+      logger.detachAppender(lines);
     }
+
+    assertThat(lines.list)
+        .singleElement()
+        .asString()
+        .contains("[ERROR] Replica 2 of partition 1", "start it from the same directory");
+  }
+
+  private void answerAt(int level) {
+    RaftMessage ack = new HeartbeatAck(1, 7);
+    var answer = new PeerMessage(PeerMessage.group(spec), TWO, ONE, null, null, ack, level);
+    assertThat(peers.accepts(answer, 0)).isTrue();
   }
 }

@@ -18,7 +18,6 @@ import org.raftactors.KeyRange;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -158,11 +157,6 @@ class PairSweepTest implements PairSweep.Host, Carrier {
   @Override
   public long nanos() {
     return Duration.ofMillis(now).toNanos();
-  }
-
-  @Override
-  public boolean allows(Feature feature) {
-    return true;
   }
 
   @Override

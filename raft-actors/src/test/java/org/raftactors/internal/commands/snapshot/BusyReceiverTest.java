@@ -50,7 +50,7 @@ class BusyReceiverTest {
                 "", "", 0, 1, 1, TIMEOUT, 0, 2, 4_096, 16_384, Duration.ofMillis(100), TIMEOUT),
             source,
             SnapshotLimits.get(kit.system()),
-            new SnapshotSender.Order(TWO, receiver.ref(), 1, 5, true),
+            new SnapshotSender.Order(TWO, receiver.ref(), 1, 5),
             nanos::get,
             shell.ref()));
   }

@@ -3,21 +3,17 @@ package org.raftactors.internal.commands.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
@@ -51,7 +47,6 @@ import org.raftactors.internal.core.once.ResultMemory;
 import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.reshape.Attachment;
 import org.raftactors.internal.core.reshape.Span;
-import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** Snapshots of version 3. */
@@ -206,7 +201,7 @@ class ExactlyOnceSnapshotsTest {
 
   @Test
   void recordsWithoutEffect_areLeftOutByReaders_whenNoSnapshotListsThem() throws IOException {
-    state.relyOnRecords();
+
     long before = state.estimatedBytes();
     Verdict done = new Verdict.Done(List.of(new Verdict.Run(STATE, new byte[0])));
 
@@ -227,7 +222,7 @@ class ExactlyOnceSnapshotsTest {
 
   @Test
   void voidRecord_isStillListed_whenItsVerdictSaysDone() {
-    state.relyOnRecords();
+
     state.declined(entry(++index, ONCE));
 
     LogEntry entry = applyRecorded(new Verdict.Done(List.of(new Verdict.Run(STATE, new byte[0]))));
@@ -293,31 +288,6 @@ class ExactlyOnceSnapshotsTest {
       assertThatThrownBy(() -> snapshots.exactlyOnceState(info))
           .as("byte %d", at)
           .isInstanceOf(UnusableSnapshotException.class);
-    }
-  }
-
-  @Test
-  void sender_offersNoneToAReleaseThatCannotReadIt() throws IOException {
-    write(state);
-    Duration ceiling = Duration.ofSeconds(60);
-    ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
-    try {
-      var both = kit.<RaftPartition.Command>createTestProbe();
-      kit.spawn(
-          SnapshotSender.create(
-              Fixtures.spec(Fixtures.ONE),
-              new SnapshotSettings("", "", 0, 1, 1, ceiling, 0, 2, 4096, 4096, ceiling, ceiling),
-              snapshots,
-              SnapshotLimits.get(kit.system()),
-              new SnapshotSender.Order(Fixtures.TWO, both.ref(), 1, 3, false),
-              System::nanoTime,
-              both.ref()));
-
-      assertThat(both.expectMessageClass(SnapshotEvent.SendEnded.class, ceiling))
-          .asString()
-          .contains("its release reads sessions");
-    } finally {
-      kit.shutdownTestKit();
     }
   }
 

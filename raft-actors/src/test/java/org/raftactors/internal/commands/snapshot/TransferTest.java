@@ -121,7 +121,7 @@ class TransferTest {
             settings(timeout),
             source,
             SnapshotLimits.get(kit.system()),
-            new SnapshotSender.Order(TWO, by, atLeast, term, true),
+            new SnapshotSender.Order(TWO, by, atLeast, term),
             System::nanoTime,
             sending.ref()));
   }

@@ -140,8 +140,6 @@ class ExactlyOnceFormatsTest {
             """);
     assertThat(Images.bytes(ownedSample().table.image())).isEqualTo(image);
     assertThat(Images.bytes(Images.restore(image, 1_000).image())).isEqualTo(image);
-    assertThat(Images.restore(image, 1_000).needsThirdRelease()).isTrue();
-    assertThat(sample().table.needsThirdRelease()).isFalse();
   }
 
   @Test

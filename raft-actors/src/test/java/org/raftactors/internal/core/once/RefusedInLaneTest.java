@@ -55,17 +55,6 @@ class RefusedInLaneTest {
   }
 
   @Test
-  void refusal_needsTheLevelOfTheThirdRelease() {
-    assertThat(restored(table).needsThirdRelease()).isFalse();
-    assertThat(table.needsThirdRelease()).isFalse();
-
-    apply(table, request);
-
-    assertThat(table.needsThirdRelease()).isTrue();
-    assertThat(restored(table).needsThirdRelease()).isTrue();
-  }
-
-  @Test
   void duplicate_getsTheRefusalWithoutBeingApplied() {
     ExactlyOnceEntry once = new ExactlyOnceEntry.Once(5, new Id(1, 1), 7, 60_000, body("foreign"));
     for (ExactlyOnceEntry entry : List.of(request, once)) {

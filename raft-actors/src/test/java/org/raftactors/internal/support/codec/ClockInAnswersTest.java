@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.internal.core.message.HeartbeatAck;
 import org.raftactors.internal.core.message.RaftMessage;
 import org.raftactors.internal.core.message.VoteResponse;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** A wall clock and the sender's level stand behind what releases without them read. */
 class ClockInAnswersTest {
@@ -56,7 +56,7 @@ class ClockInAnswersTest {
   @Test
   void level_followsTheClock() {
     for (RaftMessage message : WITH) {
-      PeerMessage levelled = withLevel(message, Feature.NEWEST_PEER_LEVEL);
+      PeerMessage levelled = withLevel(message, FormatLevel.NEWEST_PEER);
       byte[] bytes = bytes(levelled);
       assertThat(PeerFrames.decode(bytes)).isEqualTo(levelled);
       assertThat(bytes).startsWith(bytes(message)).hasSize(bytes(message).length + 5);

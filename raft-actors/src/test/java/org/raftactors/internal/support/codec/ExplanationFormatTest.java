@@ -17,7 +17,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.support.requests.BatchResults;
 
-/** Causes cross the wire without changing what releases 0.1.0 and 0.2.0 read. */
+/** Causes cross the wire in a trailer, which leaves the bytes before it unchanged. */
 class ExplanationFormatTest {
   private static final Optional<ReplicaId> LEADER = Optional.of(new ReplicaId(2));
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -43,7 +43,7 @@ class ExplanationFormatTest {
   }
 
   @Test
-  void everyCause_comesBack_afterTheBytesThatOlderReleasesRead() {
+  void everyCause_comesBack_afterTheUnchangedAnswer() {
     for (RejectCause cause : RejectCause.known()) {
       Rejected<byte[]> sent = rejection(cause, cause.description());
       byte[] bytes = bytes(sent);
@@ -108,13 +108,5 @@ class ExplanationFormatTest {
         assertThat(ResultFormat.readProposalRejected(damaged)).hasToString(plain(sent).toString());
       }
     }
-  }
-
-  @Test
-  void failedQueryAtAnOlderReplica_isKnownByItsPauseOfADay() {
-    Rejection old = new Rejected<>(RejectReason.UNAVAILABLE, Optional.empty(), Duration.ofDays(1));
-
-    assertThat(ResultFormat.readReadRejected(bytes(old)).cause())
-        .isEqualTo(RejectCause.QUERY_FAILED);
   }
 }

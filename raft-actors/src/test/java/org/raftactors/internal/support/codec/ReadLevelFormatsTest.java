@@ -18,7 +18,7 @@ import org.raftactors.internal.core.message.HeartbeatAck;
 import org.raftactors.internal.core.message.PreVoteRequest;
 import org.raftactors.internal.core.message.RaftMessage;
 import org.raftactors.internal.core.message.TimeoutNow;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Leases and tokens stand behind what releases without them read. */
 class ReadLevelFormatsTest {
@@ -47,8 +47,7 @@ class ReadLevelFormatsTest {
   private static byte[] bytes(RaftMessage message) {
     ByteWriter out = ByteWriter.ofSize(16);
     PeerMessageFormat.write(
-        new PeerMessage(
-            1, Samples.ONE, Samples.TWO, null, null, message, Feature.NEWEST_PEER_LEVEL),
+        new PeerMessage(1, Samples.ONE, Samples.TWO, null, null, message, FormatLevel.NEWEST_PEER),
         out,
         REFS);
     return out.toArray();

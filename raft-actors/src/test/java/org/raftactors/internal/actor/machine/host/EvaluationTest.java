@@ -284,7 +284,7 @@ class EvaluationTest {
     for (int copy = 0; copy < 5; copy++) {
       byte[] answer = deliver(first, second);
       assertThat(Post.verdictOf(answer)).isEqualTo(Post.MISFIT - 1);
-      assertThat(ByteBuffer.wrap(answer).getInt()).as("as release 0.5.0 reads it").isOne();
+      assertThat(ByteBuffer.wrap(answer).getInt()).isOne();
     }
 
     assertThat(replica.nanos).isEqualTo(replica.nanosOfACommand);
@@ -321,12 +321,11 @@ class EvaluationTest {
   }
 
   @Test
-  void stepOfForgetting_isRecorded_whenTheLeaderHasFoundItsMarksAtLevelEight() {
+  void stepOfForgetting_isRecorded_whenTheLeaderHasFoundItsMarks() {
     Payload step = packet(Packet.Kind.RETIRE, Letter.none("a", "b"));
-    for (int missing = 0; missing < 3; missing++) {
-      replica.hasLevelEight = missing != 0;
-      replica.hasMarks = missing != 1;
-      replica.ownsKeys = missing != 2;
+    for (int missing = 0; missing < 2; missing++) {
+      replica.hasMarks = missing != 0;
+      replica.ownsKeys = missing != 1;
       assertThat(replica.evaluate(List.of(step))).containsExactly(step);
     }
     replica.ownsKeys = true;

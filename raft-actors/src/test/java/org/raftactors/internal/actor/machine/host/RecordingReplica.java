@@ -10,10 +10,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -21,12 +19,10 @@ import org.raftactors.Codecs;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
-import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.Ledger;
-import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
@@ -59,7 +55,6 @@ import org.raftactors.internal.core.membership.Configuration;
 import org.raftactors.internal.core.post.IdRows;
 import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.support.codec.ValueCheck;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
@@ -95,8 +90,7 @@ final class RecordingReplica implements Recorder {
   boolean records = true;
   boolean ownsKeys = true;
   boolean hasMarks;
-  boolean hasLevelEight;
-  boolean isOfNode;
+
   Object waiter = "nobody";
   long counter;
   long millis;
@@ -132,7 +126,7 @@ final class RecordingReplica implements Recorder {
             new Codecs<>(TEXT, TEXT, TEXT),
             partition -> bare,
             failure -> false,
-            ReplicaEnvironment.standard(ProcessEnvironment.real()).with(new Lookup()));
+            ReplicaEnvironment.standard(ProcessEnvironment.real()));
     var start =
         RecoveredStateMachine.of(
             blueprint,
@@ -150,23 +144,6 @@ final class RecordingReplica implements Recorder {
             new HostAnswers<>(blueprint, start.traits(), system, progress),
             progress,
             system);
-  }
-
-  private final class Lookup implements ReplicaLookup {
-    @Override
-    public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<String> node() {
-      return isOfNode ? Optional.of("n1") : Optional.empty();
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-      return hasLevelEight || ReplicaLookup.super.allows(feature);
-    }
   }
 
   ExactlyOnceState state() {

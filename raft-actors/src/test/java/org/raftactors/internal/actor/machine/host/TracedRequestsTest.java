@@ -43,21 +43,17 @@ class TracedRequestsTest {
   }
 
   @Test
-  void entry_hasEqualBytes_unlessItsCommandSendsAtLevelEight() {
-    assertThat(logged(node(true), "add", TRACE)).isEqualTo(logged(node(true), "add", null));
-    assertThat(logged(node(true), "throw", TRACE)).isEqualTo(logged(node(true), "throw", null));
-    byte[] untraced = logged(node(true), "send", null);
-    assertThat(logged(node(false), "send", TRACE)).isEqualTo(untraced);
-    assertThat(logged(new RecordingReplica(KIT.system()), "send", TRACE))
-        .as("a group that does not know its members' releases")
-        .isEqualTo(untraced);
+  void entry_hasEqualBytes_unlessItsCommandSends() {
+    assertThat(logged(replica(), "add", TRACE)).isEqualTo(logged(replica(), "add", null));
+    assertThat(logged(replica(), "throw", TRACE)).isEqualTo(logged(replica(), "throw", null));
+    byte[] untraced = logged(replica(), "send", null);
 
-    assertThat(logged(node(true), "send", TRACE)).hasSize(untraced.length + 28);
+    assertThat(logged(replica(), "send", TRACE)).hasSize(untraced.length + 28);
   }
 
   @Test
   void retry_isRecognized_withAnotherTraceOrNone() {
-    RecordingReplica leader = node(true);
+    RecordingReplica leader = replica();
 
     for (Trace trace : Arrays.asList(TRACE, OTHER, null)) {
       leader.apply(Payload.of(logged(leader, "add", trace)));
@@ -127,11 +123,8 @@ class TracedRequestsTest {
     return changes.endCommand(trace);
   }
 
-  private static RecordingReplica node(boolean hasLevelEight) {
-    RecordingReplica leader = new RecordingReplica(KIT.system());
-    leader.isOfNode = true;
-    leader.hasLevelEight = hasLevelEight;
-    return leader;
+  private static RecordingReplica replica() {
+    return new RecordingReplica(KIT.system());
   }
 
   private static byte[] logged(RecordingReplica leader, String command, @Nullable Trace trace) {

@@ -23,8 +23,8 @@ import org.raftactors.state.internal.storage.Reader;
  * <p>A waiting letter with a trace has its number negated in the value, and its trace before its
  * command.
  *
- * <p>The bounds on letters and their hashes decide how commands are applied, so they must
- * never change.
+ * <p>The bounds on letters and their hashes decide how commands are applied, so they must never
+ * change.
  */
 record LetterRows(Call call) {
 

@@ -38,7 +38,7 @@ final class CallingReplica implements Post.Context {
   final RowsPost post;
   final StoredCalls calls;
   final Recorder recorder;
-  boolean hasLevel = true;
+
   Codec<String> commands = TEXT;
   private final long partition;
 
@@ -152,11 +152,6 @@ final class CallingReplica implements Post.Context {
     while (!post.isCounted()) {
       post.countMore();
     }
-  }
-
-  @Override
-  public boolean allowsCalls() {
-    return hasLevel;
   }
 
   @Override

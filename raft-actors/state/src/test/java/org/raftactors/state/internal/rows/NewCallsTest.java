@@ -159,24 +159,6 @@ class NewCallsTest {
   }
 
   @Test
-  void firstCall_needsTheLevel() {
-    leader.hasLevel = false;
-    assertThat(failure("a"))
-        .isInstanceOfSatisfying(
-            Declined.class,
-            it -> assertThat(it.rejection()).isEqualTo(RejectCause.LEVEL_NOT_RAISED))
-        .hasMessageContaining("raise-level 8");
-    assertThat(node.rows()).isZero();
-
-    leader.hasLevel = true;
-    leader.call("k", "a");
-    leader.hasLevel = false;
-    leader.call("k", "b");
-
-    assertThat(leader.pending()).hasSize(2);
-  }
-
-  @Test
   void fullBacklog_declinesOnlyCallersOfItsKind_afterAStart() {
     StepBound.lowerAll(bound -> bound.name().startsWith("pending calls") ? 5 : bound.usual());
     List<String> ids = IntStream.range(0, 5).mapToObj(i -> leader.call("k", "a")).toList();

@@ -27,7 +27,6 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.memory.HeapShare;
 
 /**
@@ -109,11 +108,6 @@ class RelayRandomTest {
             });
       }
       return answer;
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-      return true;
     }
 
     @Override

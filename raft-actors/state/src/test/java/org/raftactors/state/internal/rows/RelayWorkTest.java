@@ -31,7 +31,6 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 
 /** Counts the work of a real relay over real rows, with the test in the place of the cluster. */
 class RelayWorkTest {
@@ -144,11 +143,6 @@ class RelayWorkTest {
         mailbox.remove().run();
       }
       return !mailbox.isEmpty();
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-      return true;
     }
 
     @Override

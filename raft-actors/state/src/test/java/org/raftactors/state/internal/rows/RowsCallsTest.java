@@ -460,7 +460,7 @@ class RowsCallsTest {
   }
 
   @Test
-  void tracedLetter_hasTheSameHashAndWeightAndKeepsOlderReleasesOut() throws IOException {
+  void tracedLetter_hasTheSameHashAndWeightAndRaisesTheVersions() throws IOException {
     CallingReplica plain = new CallingReplica(new TestNode(), 1);
     String heaviest = "x".repeat(Letter.MAX_WEIGHT - (int) Letter.none("k", "t").weight());
     var send = TestReplica.step(state -> state.of("k").send("t", heaviest));

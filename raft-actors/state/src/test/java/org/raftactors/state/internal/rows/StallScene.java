@@ -30,7 +30,6 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.DiskState;
 
 /**
@@ -69,7 +68,7 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
   TestReplica sender;
   Post post;
   long now;
-  int level = Feature.NEWEST_LEVEL;
+
   Predicate<Letter> refuses = letter -> false;
   Predicate<String> isDown = key -> false;
 
@@ -226,11 +225,6 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
   @Override
   public boolean isEven() {
     return true;
-  }
-
-  @Override
-  public boolean allows(Feature feature) {
-    return feature.isIn(level);
   }
 
   @Override

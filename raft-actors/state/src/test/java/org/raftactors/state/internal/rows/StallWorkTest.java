@@ -229,14 +229,12 @@ class StallWorkTest {
     scene.send("k2", "shop", "fits again");
   }
 
-  @ParameterizedTest
-  @CsvSource({"7, 2000, 2100", "8, 1, 100"})
-  void oldFirstLetters_arriveInBatches_fromLevelEight(int level, int least, int most) {
-    scene.level = level;
+  @Test
+  void oldFirstLetters_arriveInBatches() {
     stallAtTheShop(2_000);
     scene.raiseFloor(Duration.ofDays(2).toMillis());
     drain(letter -> true, 2_000, MINUTE.plusSeconds(10));
-    assertThat(scene.entries).isBetween(least, most);
+    assertThat(scene.entries).isBetween(1, 100);
   }
 
   @Test
