@@ -12,11 +12,11 @@ import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
-import org.raftactors.cluster.internal.runtime.state.ClusterView;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.Hello;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.JoinAnswer;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.JoinRequest;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.Upgrading;
+import org.raftactors.cluster.internal.support.formation.ClusterView;
 import org.raftactors.cluster.internal.support.settings.Roster;
 
 class UpgradeCheckTest {

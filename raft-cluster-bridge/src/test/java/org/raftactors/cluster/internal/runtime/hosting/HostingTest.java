@@ -187,9 +187,9 @@ class HostingTest {
     boolean isChild = spec.partition().value() >= CHILD.value();
     assertThat(spec.founding()).isEqualTo(spec.self().value() <= 2 && !isChild);
     assertThat(spec.initialVoters().isEmpty()).isEqualTo(isChild);
-    watches.put(spec.partition().value(), lookup.reshapeWatch());
+    watches.put(spec.partition().value(), lookup.node().reshapeWatch());
     String name = spec.partition() + "/" + spec.self();
-    log.add((lookup.birth().isPresent() ? "*" : "+") + name);
+    log.add((lookup.node().birth().isPresent() ? "*" : "+") + name);
     return Behaviors.receive(RaftPartition.Command.class)
         .onSignal(
             PostStop.class,
