@@ -18,6 +18,7 @@ import org.raftactors.codec.CodecException;
 import org.raftactors.fixtures.Layers;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.actor.lookup.ReplicaLookup;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.actor.machine.StartProgress;
 import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.actor.shared.Alarms;
@@ -78,6 +79,7 @@ class ArchitectureTest {
                               StartProgress.class,
                               DeferredStart.class,
                               ReplicaLookup.class,
+                              ReplicaNode.class,
                               ReadOnlyStore.class,
                               RocksDbWriteHints.class,
                               RocksDbCounters.class,

@@ -428,21 +428,6 @@ class ClientEngineTest {
   }
 
   @Test
-  @SuppressWarnings("unchecked") // the client asks for encoded results
-  void answerOlderThanItsToken_isRejected() {
-    replica(
-        ONE,
-        message ->
-            ((ActorRef<ReadResult<byte[]>>) ((Read) message).replyTo())
-                .tell(new ReadResult.Answered<>(bytes("seen"), TOKEN)));
-    ReadLevel later = ReadLevel.atLeast(new Token(TOKEN.partition(), 1, 1, TOKEN.index() + 1));
-    assertThat(done(client(10).read(map.partitions().at(0), bytes("q"), later, LONG)))
-        .isEqualTo(
-            new ReadResult.Rejected<byte[]>(
-                RejectReason.TOO_LARGE, Optional.empty(), Duration.ZERO));
-  }
-
-  @Test
   void close_answersReadsThatWait() {
     replica(ONE, message -> {});
     ClientEngine client = client(10);

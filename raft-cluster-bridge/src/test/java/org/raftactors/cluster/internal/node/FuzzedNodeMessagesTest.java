@@ -216,7 +216,7 @@ class FuzzedNodeMessagesTest {
     CBORMapper mapper = new CBORMapper();
     ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
     assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();
-    assertThat(older.remove("upgraded")).isNotNull();
+    older.putObject("upgraded").put("a", 6); // Releases 0.5.0 to 0.8.0 write this field.
 
     assertThat(serializer.fromBinary(mapper.writeValueAsBytes(older), serializer.manifest(notes)))
         .isEqualTo(notes);

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -43,7 +44,8 @@ import org.raftactors.fixtures.RecordSamples;
  * release records one sample of each, in which every field has a value, and the constants of the
  * enums in them. A line with a sample is a serializer's number, a manifest, and the bytes.
  *
- * <p>So a record may gain a primitive or an {@code Optional}, and nothing else may change.
+ * <p>So a record may gain a primitive or an {@code Optional}, or lose one that is listed here.
+ * Nothing else may change.
  */
 class ReleasedFieldsTest {
 
@@ -56,24 +58,42 @@ class ReleasedFieldsTest {
   /** Stands for the serializer of the facts, which travel in parts of other messages. */
   private static final String FACTS = "facts";
 
+  /** The fields that release 0.8.0 needs only beside older nodes, and reads as absent. */
+  private static final Pattern DROPPED =
+      Pattern.compile(
+          ".*(NodeNotes\\.upgraded.*|Introduction\\.(refusalOfParts|reachableLevel|.*\\.plain)"
+              + "|\\.life\\.recording\\.obstacle)");
+
+  /** Only a client of release 0.8.0 sends this message, and it needs no answer. */
+  private static final String ONLY_READ = "MapMessage$Raise ";
+
+  /** Only that client is sent this answer. */
+  private static final String ONLY_FOR_THAT_CLIENT = "MapMessage$Permission ";
+
   @AfterAll
   static void stop() {
     KIT.shutdownTestKit();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.7.0", "0.8.0"})
+  @ValueSource(strings = "0.8.0")
   void releasedMessage_keepsItsNameAndAllItsFields_whenItIsReadAndWritten(String release)
       throws IOException {
     List<String> lines = Files.readAllLines(file("fields", release));
     assertThat(lines).hasSizeGreaterThan(60);
     for (String line : lines) {
-      assertThat(fields(line(read(line)))).containsAllEntriesOf(fields(line));
+      if (line.contains(ONLY_READ)) {
+        assertThat(read(line)).isNotNull();
+      } else if (!line.contains(ONLY_FOR_THAT_CLIENT)) {
+        var released = new TreeMap<>(fields(line));
+        released.keySet().removeIf(DROPPED.asMatchPredicate());
+        assertThat(fields(line(read(line)))).containsAllEntriesOf(released);
+      }
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.7.0", "0.8.0"})
+  @ValueSource(strings = "0.8.0")
   void enumsOfMessages_haveExactlyTheirReleasedConstants(String release) throws Exception {
     assertThat(constants())
         .as("a released node refuses a message with another constant; add a field instead")

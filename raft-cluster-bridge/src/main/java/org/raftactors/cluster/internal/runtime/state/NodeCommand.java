@@ -25,7 +25,6 @@ import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.support.disk.NodeCondition;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
-import org.raftactors.internal.support.format.FormatLevel;
 
 /** Messages that the actor of a node understands. */
 public sealed interface NodeCommand {
@@ -84,7 +83,7 @@ public sealed interface NodeCommand {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean raisesLevel)
       implements NodeCommand, NodeMessage {
 
-    /** Of a node without damaged replicas. */
+    /** Makes a hello with only the fields that every release sends. */
     public Hello(
         int version,
         String to,
@@ -105,7 +104,7 @@ public sealed interface NodeCommand {
           stores,
           Optional.empty(),
           Optional.empty(),
-          FormatLevel.NEWEST,
+          0,
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -113,7 +112,7 @@ public sealed interface NodeCommand {
           0,
           Optional.empty(),
           Optional.empty(),
-          true);
+          false);
     }
   }
 

@@ -73,16 +73,6 @@ class StoreMemoryTest {
   }
 
   @Test
-  void helloOfThePreviousVersion_countsAsAnAnswer() {
-    Incarnation process = machines.start("n1", first, "a1");
-    for (String other : List.of("n2", "n3")) {
-      process.execute(process.memory.heard(other, "s", 7, Optional.empty(), machines.now));
-    }
-    process.written();
-    assertThat(process.running).isTrue();
-  }
-
-  @Test
   void unwrittenStart_isWrittenAgain_beforeTheReplicasStart() {
     Incarnation process = new Machines("n1").start("n1", first, "a1");
     for (int i = 0; i < 3; i++) {

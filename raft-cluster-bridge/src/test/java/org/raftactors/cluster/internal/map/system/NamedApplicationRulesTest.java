@@ -98,6 +98,7 @@ class NamedApplicationRulesTest {
 
   @Test
   void creation_waitsUntilAllNodesAgreeAndEnoughOfThemAreHeard() {
+    done(new SystemCommand.RaiseLevel(map.version(), 4));
     assertThat(creation().obstacle()).isEmpty();
     announced.put(N3, Map.of("locks", 3));
     assertThat(creation().obstacle().orElseThrow()).contains("different numbers", "n3=3");

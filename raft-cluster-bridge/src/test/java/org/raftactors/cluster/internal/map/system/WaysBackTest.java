@@ -486,13 +486,9 @@ class WaysBackTest {
   }
 
   @Test
-  void systemVoters_areSpreadAtLevelZero_whenOneZoneHasTheirMajority() {
-    fleet = new Fleet(1, "a", "a", "b", "b", "c", "d", "e");
-    fleet.map = fleet.map.withLevel(0);
-    assertThat(fleet.rest(MoveLimits.NONE)).isEmpty();
+  void systemVoters_areSpread_whenOneZoneHasTheirMajority() {
 
     fleet = new Fleet(1, "a", "a", "a", "b", "b", "c", "c");
-    fleet.map = fleet.map.withLevel(0);
     fleet.rest(MoveLimits.NONE);
     assertThat(voters(0))
         .map(node -> requireNonNull(fleet.map.node(node)).zone())

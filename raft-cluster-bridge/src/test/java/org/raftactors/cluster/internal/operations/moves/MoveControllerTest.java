@@ -51,6 +51,7 @@ import org.raftactors.cluster.internal.runtime.hosting.SystemPartitionTest;
 import org.raftactors.cluster.internal.runtime.state.Founders;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.util.KeptJournals;
 
 /**
@@ -131,11 +132,16 @@ class MoveControllerTest {
                   leader(ClusterMap.SYSTEM), newestMap(), new Founders(), kit.system().ignoreRef());
               return newestMap().version() > 0;
             });
-    MappedNode joining = new MappedNode(N4, "s4", "four", 4, "", 0, true, NodeStanding.JOINING);
-    propose(new SystemCommand.PutNode(1, joining));
-    propose(
-        new SystemCommand.PutNode(
-            2, new MappedNode(N4, "s4", "four", 4, "", 0, true, NodeStanding.UP)));
+    for (MappedNode node : newestMap().nodes()) {
+      propose(
+          new SystemCommand.PutNode(
+              newestMap().version(), node.at(node.host(), node.port(), FormatLevel.BASE)));
+    }
+    propose(new SystemCommand.RaiseLevel(newestMap().version(), FormatLevel.BASE));
+    MappedNode joining =
+        new MappedNode(N4, "s4", "four", 4, "", FormatLevel.BASE, true, NodeStanding.JOINING);
+    propose(new SystemCommand.PutNode(newestMap().version(), joining));
+    propose(new SystemCommand.PutNode(newestMap().version(), joining.as(NodeStanding.UP)));
   }
 
   @AfterEach

@@ -66,7 +66,7 @@ class WishesTest {
     return new ClusterMap(
         1,
         3,
-        0,
+        FormatLevel.BASE,
         nodes,
         three.system(),
         three.partitions(),
@@ -168,7 +168,7 @@ class WishesTest {
   }
 
   @Test
-  void wrongRequests_areRefused_beforeTheLevelIsRaised() {
+  void wrongRequests_areRefused() {
     assertRefused(wishes().split(P4), Reason.NO_SUCH_PARTITION, "the highest is p3");
     assertRefused(wishes().split(ClusterMap.SYSTEM), Reason.INVALID, "system partition");
     assertRefused(wishes().split(P1, 0), Reason.INVALID, "cannot be split at 0000");

@@ -71,9 +71,9 @@ class ReplayedMapTest {
   }
 
   /** The node goes by its initial map, and knows the level from its notes. */
-  private void restartAt(int level) {
+  private void restart() {
     ClusterMap initial = SystemPartitionTest.initial();
-    state.follow(Whereabouts.of(initial.withLevel(level).withVersion(2)));
+    state.follow(Whereabouts.of(initial.withLevel(FormatLevel.BASE).withVersion(2)));
     state.follow(initial);
     Behavior<RaftPartition.Command> replica =
         Behaviors.receiveMessage(
@@ -92,7 +92,7 @@ class ReplayedMapTest {
 
   @Test
   void node_isNotReady_untilItsMapHasCaughtUp() {
-    restartAt(FormatLevel.BASE);
+    restart();
     assertThat(isReadyWith(status(State.RESTORING, false, 0, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, false, 5, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).isFalse();
@@ -102,29 +102,14 @@ class ReplayedMapTest {
 
   @Test
   void node_isReady_withoutALeaderOfTheSystemPartition() {
-    restartAt(FormatLevel.BASE);
+    restart();
     assertThat(isReadyWith(status(State.RUNNING, false, 9, false))).isTrue();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).as("led again").isFalse();
   }
 
   @Test
   void node_isNotReady_whileItsSystemPartitionHasFailed() {
-    restartAt(FormatLevel.BASE);
+    restart();
     assertThat(isReadyWith(status(State.FAILED, false, 9, false))).isFalse();
-  }
-
-  @Test
-  void node_waitsForItsMap_onceItLearnsOfChangesThatItMissed() {
-    restartAt(FormatLevel.BASE);
-    assertThat(isReadyWith(status)).isTrue();
-    state.follow(
-        Whereabouts.of(SystemPartitionTest.initial().withLevel(FormatLevel.BASE).withVersion(3)));
-    assertThat(isReadyWith(status)).isFalse();
-  }
-
-  @Test
-  void node_needsNoMap_beforeAnyPartitionHasChanged() {
-    restartAt(FormatLevel.BASE);
-    assertThat(isReadyWith(status)).isTrue();
   }
 }

@@ -108,7 +108,7 @@ class ReasonsAsValuesTest {
 
   @Test
   void remedyForAJoiner_survivesRewording() {
-    n3.ignored.add(joiner("it asks to join, but it is too old", Optional.empty()));
+    n3.ignored.add(joiner("it asks to join, but it is too old", Optional.of(true)));
     String released = remedy(Optional.empty(), "");
     n3.ignored.set(0, joiner("reworded", Optional.of(true)));
 

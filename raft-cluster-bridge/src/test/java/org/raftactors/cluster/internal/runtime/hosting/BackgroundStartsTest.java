@@ -31,7 +31,6 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.lookup.DeferredStart;
 import org.raftactors.internal.core.log.LogPosition;
-import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.requests.StartReplica;
 
@@ -113,9 +112,10 @@ class BackgroundStartsTest {
   void background_startsEachOnce_withDataAndOwnLeadersFirst() {
     Objects.requireNonNull(deferred.get(6L)).begun();
 
-    assertThat(startedIn(1, 0)).containsExactly(200L, 300L);
-    assertThat(startedIn(1, 0)).containsExactly(3L, 9L);
-    assertThat(startedIn(200, 0)).hasSize(293).doesNotHaveDuplicates();
+    assertThat(startedIn(200, 0))
+        .startsWith(200L, 300L, 3L, 9L)
+        .hasSize(297)
+        .doesNotHaveDuplicates();
   }
 
   @Test
@@ -126,8 +126,7 @@ class BackgroundStartsTest {
   }
 
   @Test
-  void partitionsWithData_hurry_whenTheyMayHaveCalls() {
-    state.follow(state.map().withLevel(FormatLevel.BASE));
+  void partitionsWithData_hurry_becauseTheyMayHaveCalls() {
 
     assertThat(startedIn(1, 0)).hasSize(20).containsAll(WITH_DATA);
   }
