@@ -103,7 +103,6 @@ final class RunningReplica<C, Q, R> {
   private final ProposalIntake proposalIntake;
   private final ExactlyOnceWork hosted;
   private final ReadIntake readIntake;
-
   private final LogReaders logReaders;
   private final LogPurge purge;
   private final MachineWatch machineWatch;
@@ -157,7 +156,6 @@ final class RunningReplica<C, Q, R> {
     this.hosted =
         new ExactlyOnceWork(context, incarnation, core, answers, proposalIntake, peers, unanswered);
     this.readIntake = new ReadIntake(unanswered, answers, blueprint, context.getSystem(), monitor);
-
     this.logReaders =
         new LogReaders(
             blueprint, new ReplicaLog(context, incarnation, core, this::durable, hosted::progress));

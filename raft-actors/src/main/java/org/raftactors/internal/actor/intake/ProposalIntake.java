@@ -46,7 +46,6 @@ public final class ProposalIntake {
   private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
   final CommandCheck commandCheck;
-
   private final BatchFences fences;
 
   public ProposalIntake(
@@ -58,9 +57,7 @@ public final class ProposalIntake {
     this.blueprint = blueprint;
     this.answers = answers;
     this.monitor = monitor;
-
     this.fences = BatchFences.get(system);
-
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
     this.commandCheck = new CommandCheck(blueprint, monitor.failures(), Tracing.get(system));
   }

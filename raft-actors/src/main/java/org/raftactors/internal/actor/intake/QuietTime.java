@@ -48,7 +48,6 @@ final class QuietTime {
   private static final long LATE_MILLIS = 1_000;
 
   private final ActorContext<RaftPartition.Command> context;
-
   private final RaftCore core;
   private final TableAdmission admission;
   private final ProposalIntake intake;
@@ -69,7 +68,6 @@ final class QuietTime {
       TableAdmission admission,
       ProposalIntake intake) {
     this.context = context;
-
     this.core = core;
     this.admission = admission;
     this.intake = intake;
@@ -83,7 +81,6 @@ final class QuietTime {
       stop();
       return;
     }
-
     long millis = millisAt(now);
     if (core.proposals().lastProposedIndex() != lastIndex) {
       lastIndex = core.proposals().lastProposedIndex();

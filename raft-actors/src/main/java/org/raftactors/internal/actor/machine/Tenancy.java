@@ -65,7 +65,6 @@ public final class Tenancy {
   private volatile @Nullable ResultStore results;
   private volatile @Nullable Post post;
   private volatile @Nullable Recorder recorder;
-
   private @Nullable TrackedView view;
   private boolean open;
   private volatile boolean left;

@@ -12,8 +12,8 @@ import org.raftactors.internal.support.format.FormatLevel;
  * <pre>
  * preamble  magic (8 bytes), version (int), length of the header (int)
  * header    cluster id (int length, UTF-8), time of the beginning in milliseconds (long),
- *           number of partitions (int), the byte 1 if {@link BackupSelection#isEven}, which
- *           release 0.5.0 ignores; what may follow in it is skipped
+ *           number of partitions (int), the byte 1 if {@link BackupSelection#isEven};
+ *           what may follow in it is skipped
  * check     CRC32C of preamble and header (int)
  * frames    kind 0: nothing, to keep a connection alive while a snapshot is being taken
  *           kind 1 (byte), partition (long), size (long), CRC32C (int), and then the snapshot of

@@ -206,7 +206,6 @@ public final class Relay {
    */
   List<CompletionStage<Integer>> reopen(List<Letter> marks) {
     List<CompletionStage<Integer>> verdicts = new ArrayList<>();
-
     for (int from = 0, to = 0; from < marks.size(); from = to) {
       long weight = 0;
       do {

@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
  * empty. So a disk without room for a snapshot can still store the verdict. The name sorts after
  * all snapshots, so no release prunes it.
  *
- * <p>Release 0.3.0 takes the file for a damaged snapshot.
- *
  * <p>Recovery and inspection use only those snapshots of an outvoted replica that are from before
  * the difference.
  *

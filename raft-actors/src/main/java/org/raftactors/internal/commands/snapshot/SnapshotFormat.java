@@ -44,7 +44,7 @@ final class SnapshotFormat {
   private static final int VERSION_OF_MEMBERS = 2;
   private static final int VERSION_OF_EXACTLY_ONCE = 3;
 
-  /** Tags the write digest in the header. Releases 0.1.0 and 0.2.0 skip it. */
+  /** Tags the write digest in the header. */
   private static final byte WRITES = 1;
 
   static final int PREAMBLE_BYTES = 8 + 4 + 4;

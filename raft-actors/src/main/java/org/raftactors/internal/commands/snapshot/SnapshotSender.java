@@ -167,7 +167,6 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       }
       return end(false, failure == null ? "there is no snapshot to send" : failure.toString());
     }
-
     info = prepared.info();
     outgoing = new Outgoing(prepared.info().sizeBytes());
     heardAt = nanos.getAsLong();

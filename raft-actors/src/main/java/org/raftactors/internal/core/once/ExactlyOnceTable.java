@@ -130,7 +130,6 @@ public final class ExactlyOnceTable {
     if (read == null) {
       return Outcome.of(Kind.MALFORMED);
     }
-
     ExactlyOnceEntry hosted = read.entry();
     if (hosted instanceof Plain) {
       Outcome outcome =
@@ -148,7 +147,6 @@ public final class ExactlyOnceTable {
     Step<X> step = new Step<>(entry, used.clock(), read, idSlot, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
-
     if (step.wasSkipped()) {
       skip(entry);
     }

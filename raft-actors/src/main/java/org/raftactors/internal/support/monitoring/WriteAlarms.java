@@ -30,7 +30,7 @@ public final class WriteAlarms implements Extension {
 
   /**
    * A series of exceptions of one class, with the partitions and the classes of commands that have
-   * had the latest of them. Release 0.5.0 reports no commands, and release 0.6.0 no key.
+   * had the latest of them.
    *
    * @param quotedKey the key of the latest command, unless the codecs name none or it is too long
    */

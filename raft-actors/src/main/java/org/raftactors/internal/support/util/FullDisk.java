@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Recognizes failures for lack of room. Java reports a full disk only in the language of the
  * system, so the free space decides, as in the journal and the state store. It must be measured
  * where the write fails, because the cleanup after the failure frees space. The result travels as
- * English text, since other nodes get only the text, and earlier releases look for these words.
+ * English text, since other nodes get only the text, and look for these words.
  *
  * <p>An exhausted quota leaves free space, so it counts as a full disk only if the operating system
  * reports its errors in English.

@@ -66,7 +66,6 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   public final RandomGenerator secureRandom;
   private final IdGrowth idGrowth;
   private final Tracing tracing;
-
   private final ResultMemory memory;
   private final TableBudget.Share rows;
   private final boolean records;
@@ -88,11 +87,9 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
     this.calls = calls;
     this.answers = answers;
     this.progress = progress;
-
     this.label = start.blueprint().label();
     this.tracing = Tracing.get(system);
     this.idGrowth = IdLifetime.get(system).growth();
-
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated, tracing);
@@ -266,7 +263,6 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   @Override
   void recorded(LogEntry entry, boolean isVoid) {
     progress.returned();
-
     if (isVoid) {
       alarms.voided();
       repeated.error(

@@ -19,7 +19,7 @@ final class KeyPage {
   private static final List<Section> SHOWN =
       List.of(Section.WAITING, Section.CALLS, Section.SCHEDULED, Section.ROWS);
 
-  /** The digit of each section in a token. Nodes of earlier releases continue such pages, too. */
+  /** The digit of each section in a token. Nodes of another release may continue such pages. */
   private static final String DIGITS = "0312";
 
   private static final int MOST_ITEMS = 100;

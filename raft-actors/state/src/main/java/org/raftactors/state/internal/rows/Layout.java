@@ -16,11 +16,11 @@ import java.util.Arrays;
  * row:    0x02, space (8 bytes), position (8), length of the key (4), key, name
  * </pre>
  *
- * <p>The value of a result is the encoded {@code Outcome} of an exactly-once request, which release
- * 0.3.0 ignores. The result with the index 0 is an {@code ExactlyOnceCheckpoint} instead. The value
- * of a record is a {@link ReplicaRecord}, and that of a row is what the application's codec has
- * written. A <i>space</i> is a number that keeps the rows of different replicas apart. Its four
- * highest bits name a {@link Section}.
+ * <p>The value of a result is the encoded {@code Outcome} of an exactly-once request. The result
+ * with the index 0 is an {@code ExactlyOnceCheckpoint} instead. The value of a record is a {@link
+ * ReplicaRecord}, and that of a row is what the application's codec has written. A <i>space</i> is
+ * a number that keeps the rows of different replicas apart. Its four highest bits name a {@link
+ * Section}.
  *
  * <p>A record is written in the same atomic batch as the rows and results that it describes. Each
  * opening of the database deletes the rows and results that no record names.

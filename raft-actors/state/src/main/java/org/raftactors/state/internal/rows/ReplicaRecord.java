@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Version 2 is for a partition that has a floor (8), which follows the clock. Version 3 adds the
  * cluster (8) and the inherited floor (8) of a {@link Floor} that names a cluster. Version 4 has
- * the same fields, and is for a partition that may have calls, which release 0.6.0 would overlook.
+ * the same fields, and is for a partition that may have calls.
  *
  * <p>A record of an unknown version is not refused but deleted with its rows, and the replica then
  * restores a snapshot. So a new version of the record needs no format level.

@@ -18,10 +18,7 @@ final class ResultRows implements CheckpointStore {
   /** What a change takes on the heap in addition to its result. */
   private static final int OVERHEAD = 80;
 
-  /**
-   * The checkpoint is stored as the result of this index, which no entry has. Releases 0.4.0 and
-   * 0.5.0 take it for an expired result, and delete it with their first batch.
-   */
+  /** The checkpoint is stored as the result of this index, which no entry has. */
   private static final long CHECKPOINT = 0;
 
   private final Access access;
