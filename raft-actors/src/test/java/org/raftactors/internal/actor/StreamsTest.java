@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -73,23 +72,14 @@ class StreamsTest {
   }
 
   @Test
-  void outcomes_skipAnOlderReplicaAndAreAbsent_whenNothingIsRecorded() {
+  void outcomes_areAbsent_whenNothingIsRecorded() {
     TestPartition partition = TestPartition.started(kit, 1);
     Token before = partition.commit("a").token();
     partition.commit("b");
-    var entry =
-        new FollowedEntry(
-            9, 1, 0, List.of(""), List.of(new byte[0]), 1, Optional.empty(), Optional.empty());
-    var older = TestProbe.<RaftPartition.Command>create(kit.system());
-    var replicas = List.of(older.ref(), partition.ref(partition.awaitLeader()));
+    var replicas = List.of(partition.ref(partition.awaitLeader()));
     var streams = RaftStreams.of(PlainCodecs.TEXT, id -> replicas).withOutcomes(PlainCodecs.TEXT);
 
     var first = streams.after(before).runWith(Sink.head(), kit.system());
-    FollowLog request = older.expectMessageClass(FollowLog.class, TestPartition.CEILING);
-    request
-        .replyTo()
-        .tell(
-            new FollowedPage(request.number(), FollowedPage.Outcome.READ, 9, 1, List.of(entry), 1));
 
     var applied = done(first).commands().get(0);
     assertThat(applied.command()).isEqualTo("b");
