@@ -118,7 +118,7 @@ public final class RaftRemote implements Extension {
     this.system = system;
     RemotePreconditions.check(system);
     this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
-    DoubtfulSettings.warn(config, ProcessEnvironment.of(system));
+    DoubtfulSettings.warnClient(config, ProcessEnvironment.of(system));
     this.cluster = new RemoteCluster(system, settings);
     this.host = new RemoteHost(cluster, settings.client().deadline(), List.of());
     if (system.classicSystem().settings().HasCluster()) {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds slips in the name of a directory or bucket. Such a name is valid, and earlier releases may
- * have stored data under it, so it is neither refused nor corrected.
+ * Finds slips in the name of a directory or bucket. Such a name is valid, and data may be stored
+ * under it, so it is never corrected, and it can always be read.
  */
 public final class DoubtfulPlaces {
 

@@ -16,26 +16,42 @@ import picocli.CommandLine.ParseResult;
 final class DoubtfulArguments {
   private DoubtfulArguments() {}
 
-  /** Returns its argument, after warnings. It refuses only a key that has not arrived whole. */
+  /**
+   * Returns its argument, after warnings. It refuses a key that has not arrived whole, and a
+   * mistyped bucket that would be written to.
+   */
   static ParseResult check(ParseResult parsed, TextOutput output) {
     for (ArgSpec argument : parsed.matchedArgs()) {
       for (String value : argument.originalStringValues()) {
         if (argument.paramLabel().matches("ARCHIVE|DIR|FILE.*")) {
-          String shown = LogText.key(LogText.withoutSecrets(value));
-          DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value))
-              .ifPresent(doubt -> output.complain(shown + " " + doubt));
+          spelling(value, isTarget(argument) && Values.isUrl(value), output);
         }
         if (CommandLines.isExact(argument.paramLabel())) {
           key(value, output);
-        } else if (argument instanceof OptionSpec option
-            && (option.longestName() + " " + option.paramLabel()).matches("--out FILE|--to ARCHIVE")
-            && !Values.isUrl(value)) {
+        } else if (isTarget(argument) && !Values.isUrl(value)) {
           place(value, output);
         }
       }
     }
     parsed.subcommands().forEach(each -> check(each, output));
     return parsed;
+  }
+
+  private static boolean isTarget(ArgSpec argument) {
+    return argument instanceof OptionSpec option
+        && (option.longestName() + " " + option.paramLabel()).matches("--out FILE|--to ARCHIVE");
+  }
+
+  private static void spelling(String place, boolean refuses, TextOutput output) {
+    String shown = LogText.key(LogText.withoutSecrets(place));
+    DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(place))
+        .ifPresent(
+            doubt -> {
+              if (refuses) {
+                throw new BadArgumentException(shown + " " + doubt + ". Correct the name");
+              }
+              output.complain(shown + " " + doubt);
+            });
   }
 
   /** Warns if the carriage return of a pasted key is taken for the line end of a script. */

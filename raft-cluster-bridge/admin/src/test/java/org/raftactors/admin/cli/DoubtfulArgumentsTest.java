@@ -82,6 +82,14 @@ class DoubtfulArgumentsTest {
   }
 
   @Test
+  void backup_isNotWrittenToAMistypedBucket() throws Exception {
+    assertThat(run("try", "--out", "s3://bank/monday&kms-key=x"))
+        .contains("has an option in its prefix")
+        .endsWith("2");
+    assertThat(run("try", "--out", "s3://bank/monday?kms-key=x")).isEqualTo("0");
+  }
+
+  @Test
   void backup_getsAWarning_inADataDirectory(@TempDir Path data) throws Exception {
     Files.createFile(data.resolve("CURRENT"));
     Files.createFile(data.resolve("LOCK"));

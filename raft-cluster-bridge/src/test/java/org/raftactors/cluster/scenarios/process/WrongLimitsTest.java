@@ -41,6 +41,7 @@ class WrongLimitsTest {
     "log-archiv.directory = /mnt, log-archiv is no setting",
     "starts.stuck-after = 90000, has no unit",
     "persistence.rocksdb.store.close-timeout = 90000, close-timeout = 90000 is not",
+    "log-archive.directory = \"target/$STAGE/log\", was not expanded",
     "log-archive.keep = 14m, at least 1d",
     "log-archive.keep = 23h, at least 1d",
     "periodic-backups.every = 1m, at least an hour"

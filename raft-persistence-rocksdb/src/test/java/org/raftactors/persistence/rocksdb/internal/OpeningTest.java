@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
 import org.assertj.core.api.AbstractThrowableAssert;
@@ -140,6 +141,18 @@ class OpeningTest {
   @Test
   void missingDirectory_isReportedWithItsKey() {
     assertSetting("directory = \"\"", "store.directory is not set");
+  }
+
+  @Test
+  void directoryWithATildeOrAQuote_isRefused_unlessItExists() throws Exception {
+    for (String name : List.of("~", "'store'", "\u201cstore\u201d")) {
+      String place = directory + "/" + name;
+      assertSetting("directory = \"" + place + "\"", "has a quotation mark or a ~");
+      assertSetting("mark-directory = \"" + place + "\"", "has a quotation mark or a ~");
+    }
+    try (TestStore store = new TestStore(Files.createDirectory(directory.resolve("~")))) {
+      assertThat(RocksDbStores.get(store.system).open().storeId()).isNotNull();
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.raftactors.cluster.internal.support.storage;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds valid settings that delete data early or take its protection away, and so are probably
- * slips. They can also be meant, so they only cause a warning and a finding of explain.
+ * slips. Most can also be meant, so they only cause a warning and a finding of explain. A place in
+ * which a node would lose its data or its backups is refused.
  */
 public final class DoubtfulSettings {
   private static final String PARTITION = "raft-actors.partition.";
@@ -28,27 +30,36 @@ public final class DoubtfulSettings {
 
   private final Config config;
   private final ProcessEnvironment process;
+  private final String store;
   private final List<String> doubts;
 
   private DoubtfulSettings(Config config, ProcessEnvironment process) {
     this.config = config;
     this.process = process;
     this.doubts = new ArrayList<>(SettingNames.check(config));
+    this.store = config.getString(NodePlugins.JOURNAL + ".store") + ".";
   }
 
-  /** Logs and returns each doubt. It throws for an unknown name or a missing unit. */
+  /** Logs and returns the doubts of a node. It throws for a wrong name, unit or place. */
   public static List<String> warn(Config config, ProcessEnvironment process) {
     var found = new DoubtfulSettings(config, process);
-    String store = config.getString(NodePlugins.JOURNAL + ".store") + ".";
-    found.doubts.addAll(NamedSource.doubts(config, process));
-    found.values(store);
-    found.places(store);
-    found.doubts.forEach(LoggerFactory.getLogger(SettingNames.class)::warn);
-    return List.copyOf(found.doubts);
+    found.places();
+    return found.log();
   }
 
-  private void values(String store) {
+  /** Does the same for a client without a replica, which uses no place. */
+  public static void warnClient(Config config, ProcessEnvironment process) {
+    new DoubtfulSettings(config, process).log();
+  }
 
+  private List<String> log() {
+    doubts.addAll(NamedSource.doubts(config, process));
+    values();
+    doubts.forEach(LoggerFactory.getLogger(SettingNames.class)::warn);
+    return List.copyOf(doubts);
+  }
+
+  private void values() {
     minutes(ONCE + "id-time-to-live", 2, "a later retry is applied again");
     minutes(ONCE + "session-time-to-live", 1, "a short outage loses outcomes");
     minutes("raft-actors.node.repair-after", 1, "a restarting node loses its replicas");
@@ -81,15 +92,19 @@ public final class DoubtfulSettings {
     check(path, any -> config.getBytes(path) < least << 20, doubt.formatted(least, harm));
   }
 
-  private void places(String store) {
+  private void places() {
     String data = store + "directory";
     List<String> own = List.of(data, PARTITION + "snapshot-directory", store + "mark-directory");
     List<String> others = new ArrayList<>(own);
     for (String copies : List.of(ARCHIVE + "directory", BACKUPS + "directory")) {
+      refuse(
+          copies,
+          _ -> isIn(copies, data, ""),
+          "lies in the data directory, and is lost with it. Name a place away from the node");
       for (String other : others) {
         check(
             copies,
-            any -> isIn(copies, other, "") || isIn(other, copies, ""),
+            _ -> isIn(copies, other, "") || isIn(other, copies, ""),
             "overlaps with " + other + ", so the loss or deletion of one place can take both");
       }
       others.add(copies);
@@ -97,24 +112,42 @@ public final class DoubtfulSettings {
     others.add(BACKUPS + "work-directory");
     others.forEach(this::spelling);
     for (String place : own) {
-      check(
+      refuse(
           place,
-          any -> isIn(place, data, "state") || isIn(place, data, "restored"),
-          "lies in a folder of the data directory that the node itself may delete");
+          _ -> isIn(place, data, "state") || isIn(place, data, "restored"),
+          "lies in a folder of the data directory that the node itself may delete. Move it out");
     }
   }
 
+  /** A directory that exists is meant, or holds what an earlier release has stored. */
   private void spelling(String path) {
-    boolean isNamed = doubts.stream().anyMatch(doubt -> doubt.startsWith(path + " = "));
-    if (!isNamed && config.hasPath(path) && config.getAnyRef(path) instanceof String place) {
-      DoubtfulPlaces.doubt(place).ifPresent(doubt -> check(path, any -> true, doubt));
+    if (config.hasPath(path) && config.getAnyRef(path) instanceof String place) {
+      String remedy = isBucket(path) ? "" : ", or create that directory if you mean it";
+      DoubtfulPlaces.doubt(place)
+          .ifPresent(
+              doubt ->
+                  refuse(
+                      path,
+                      _ -> isBucket(path) || !Files.isDirectory(process.path(place)),
+                      doubt + ". Correct the name" + remedy));
     }
   }
 
   /** Compares the names, also of buckets. Following links could hang on a share that is down. */
   private boolean isIn(String inner, String outer, String folder) {
-    return Stream.of(inner, outer).map(config::getString).noneMatch(String::isBlank)
+    return Stream.of(inner, outer).allMatch(this::isNamed)
+        && isBucket(inner) == isBucket(outer)
         && place(inner).startsWith(place(outer).resolve(folder));
+  }
+
+  private boolean isNamed(String path) {
+    String place = config.getString(path).strip();
+    boolean isOfCopies = path.startsWith(ARCHIVE) || path.startsWith(BACKUPS);
+    return !place.isEmpty() && !(isOfCopies && place.equals("none"));
+  }
+
+  private boolean isBucket(String path) {
+    return config.getString(path).contains("://");
   }
 
   private Path place(String path) {
@@ -125,12 +158,26 @@ public final class DoubtfulSettings {
   }
 
   private void check(String path, Predicate<String> isDoubtful, String doubt) {
+    if (holds(path, isDoubtful)) {
+      doubts.add(describe(path, doubt));
+    }
+  }
+
+  private void refuse(String path, Predicate<String> isWrong, String problem) {
+    if (holds(path, isWrong)) {
+      throw new IllegalArgumentException(describe(path, problem));
+    }
+  }
+
+  private String describe(String path, String problem) {
+    return path + " = " + LogText.withoutSecrets(config.getString(path)) + " " + problem;
+  }
+
+  private static boolean holds(String path, Predicate<String> test) {
     try {
-      if (isDoubtful.test(path)) {
-        doubts.add(path + " = " + LogText.withoutSecrets(config.getString(path)) + " " + doubt);
-      }
+      return test.test(path);
     } catch (ConfigException | IllegalArgumentException | ArithmeticException unsetOrInvalid) {
-      // The reader of the setting refuses an invalid value, and names the rule.
+      return false; // The reader of the setting refuses an invalid value, and names the rule.
     }
   }
 }

@@ -1,9 +1,15 @@
 package org.raftactors.cluster.internal.support.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,8 +34,20 @@ class DoubtfulSettingsTest {
           partition.snapshot-min-free-disk = 512 KiB | fill the disk
           persistence.rocksdb.store.min-free-disk = 2048 | min-free-disk = 2048 is less than 32 MiB
           persistence.rocksdb.store.sync = off | power cut
+          periodic-backups.directory = "/data" | overlaps
+          log-archive.directory = "s3://b/a/?region=r", periodic-backups.directory = "s3://b/a/b" | overlaps
+          """)
+  void slip_isNamed(String line, String doubt) {
+    assertThat(doubts(line)).singleElement().asString().contains(doubt);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           partition.snapshot-directory = "/data/n1/state/s" | may delete
-          log-archive.directory = "/data/x/../n1/archive" | overlaps
+          log-archive.directory = "/data/x/../n1/archive" | is lost with it
           log-archive.directory = "s3://bank/log&kms-key=x" | has an option in its prefix
           log-archive.directory = "s3://bank/log/kms-key=x" | has an option in its prefix
           log-archive.directory = "s3://bank/log&secret=x" | secret=*** has an option
@@ -42,11 +60,17 @@ class DoubtfulSettingsTest {
           partition.snapshot-directory = "~/snapshots" | not expanded
           persistence.rocksdb.store.directory = "/data/$NODE" | not expanded
           persistence.rocksdb.store.directory = "/data/n1 " | stray blank
-          periodic-backups.directory = "/data" | overlaps
-          log-archive.directory = "s3://b/a/?region=r", periodic-backups.directory = "s3://b/a/b" | overlaps
           """)
-  void slip_isNamed(String line, String doubt) {
-    assertThat(doubts(line)).singleElement().asString().contains(doubt);
+  void placeThatWouldLoseData_isRefused(String line, String refusal) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> doubts(line))
+        .withMessageContainingAll(line.split(" ", 2)[0], refusal);
+  }
+
+  @Test
+  void directoryWithAnOddName_isAccepted_ifItExists(@TempDir Path parent) throws IOException {
+    Path odd = Files.createDirectory(parent.resolve("$NODE"));
+    assertThat(doubts("persistence.rocksdb.store.directory = \"" + odd + "\"")).isEmpty();
   }
 
   @ParameterizedTest
@@ -54,6 +78,8 @@ class DoubtfulSettingsTest {
       strings = {
         "",
         "log-archive.keep = 1d",
+        "log-archive.directory = none, periodic-backups.directory = none",
+        "persistence.rocksdb.store.directory = \".\", log-archive.directory = \"s3://bank/log\"",
         "periodic-backups { every = 1m, keep = 60 }",
         "log-archive.directory = \"s3://bank/R&D/stage=live?region=r&kms-key=x\"",
         "log-archive.directory = \"/mnt/My Share/backups$/log\"",

@@ -2,6 +2,7 @@ package org.raftactors.persistence.rocksdb.internal.files;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,13 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads settings; a wrong one fails with its key, its value and the rule it breaks. */
 final class CheckedConfig {
-
-  private static final Logger LOG = LoggerFactory.getLogger(CheckedConfig.class);
 
   private static final String TIME_UNITS =
       ", written as one number and one of the units ms, s, m, h or d";
@@ -78,16 +75,17 @@ final class CheckedConfig {
           path + "." + key + " is not set. Set it to the directory that holds the store's files.",
           null);
     }
-    if (value.strip().matches("(.*/)?(~(/.*)?|['\u2018\u201c\u201e].*)")) {
-      LOG.warn(
-          "{}.{} = {} has a quotation mark or a ~ as part of the directory's name: write the full"
-              + " path in straight double quotes",
-          path,
-          key,
-          value);
-    }
     try {
-      return Path.of(value).toAbsolutePath().normalize();
+      Path directory = Path.of(value).toAbsolutePath().normalize();
+      if (value.strip().matches("(.*/)?(~(/.*)?|['\u2018\u201c\u201e].*)")
+          && !Files.isDirectory(directory)) {
+        String text =
+            "%s.%s = %s has a quotation mark or a ~ in its name, so the data would lie in %s. Write"
+                + " the full path in straight double quotes, or create that directory if you mean"
+                + " it.";
+        throw failure(text.formatted(path, key, value, directory), null);
+      }
+      return directory;
     } catch (InvalidPathException e) {
       throw broken(key, value, "a path of this file system", e);
     }
