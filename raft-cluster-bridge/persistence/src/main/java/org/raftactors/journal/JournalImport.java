@@ -156,15 +156,15 @@ public final class JournalImport {
    * <ul>
    *   <li>The first events are deleted, and later events exist. Every entity with retention looks
    *       like that if the import reads the wrong snapshot store.
-   *   <li>All events are deleted, and the source lacks the snapshot that an earlier run has copied.
-   *       With this option, the import deletes that snapshot.
+   *   <li>All events are deleted, and there is no snapshot. The entity may have been closed, or its
+   *       whole state may lie in another snapshot store. With this option, the import deletes the
+   *       events and the snapshot that an earlier run has copied.
    *   <li>The last events are missing below the journal's highest number. With this option, the
    *       import skips their numbers, which can never be filled afterwards.
    * </ul>
    *
    * <p>An entity that lacks its first events is copied even without this option, unless that would
-   * delete events or a snapshot that the target already has. Any other entity without an event or a
-   * snapshot counts as closed, and causes only a warning.
+   * delete events or a snapshot that the target already has.
    *
    * @param ids tells whether the entity with a persistence id deletes events in that way
    * @return this object

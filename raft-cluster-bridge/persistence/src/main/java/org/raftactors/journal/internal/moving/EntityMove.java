@@ -166,17 +166,12 @@ final class EntityMove {
   /** The wrong snapshot store must not cost the target what stands for the deleted events. */
   private boolean wouldLoseEarlierCopy() {
     return lacksFirstEvents()
-        && ((!isClosed() && before.first() > 0 && before.first() < start)
+        && ((before.first() > 0 && before.first() < start)
             || numberOf(target.newestSnapshot(id).orElse(null)) > numberOf(snapshot));
   }
 
   private boolean lacksFirstEvents() {
     return start > numberAfter(snapshot) && !route.acceptsDeletedEvents().test(id);
-  }
-
-  /** To delete all events and snapshots is the usual way to close an entity. */
-  private boolean isClosed() {
-    return found.first() == 0 && snapshot == null;
   }
 
   private Recovered recoverFromSource() {
@@ -309,13 +304,8 @@ final class EntityMove {
       return mayBeAState && source.state(id).revision() > 0
           ? Optional.empty()
           : UnknownId.problem(id, source, "event and no snapshot");
-    } else if (!lacksFirstEvents()) {
-      return Optional.empty();
-    } else if (isClosed()) {
-      tally.foundEmpty();
-      return Optional.empty();
     }
-    return Optional.of(uncovered(""));
+    return lacksFirstEvents() ? Optional.of(uncovered("")) : Optional.empty();
   }
 
   private Problem uncovered(String outcome) {

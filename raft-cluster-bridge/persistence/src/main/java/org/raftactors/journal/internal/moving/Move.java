@@ -145,14 +145,6 @@ public final class Move {
             skipsEventsBeforeSnapshot,
             skipsFilteredEvents);
     Tally tally = run("import", route, ids);
-    if (tally.emptyEntities() > 0) {
-      LOG.warn(
-          "{} entities have deleted all their events and have no snapshot in {}, so they recover"
-              + " with an empty state. Check that the application uses this snapshot store. The"
-              + " option acceptDeletedEvents ends this warning.",
-          tally.emptyEntities(),
-          plugins.snapshotStore());
-    }
     MoveReport report = tally.report(Optional.empty());
     if (report.matches()) {
       var offset = Queries.of(system).currentOffset();

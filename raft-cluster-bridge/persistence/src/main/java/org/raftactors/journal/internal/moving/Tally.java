@@ -49,7 +49,6 @@ final class Tally {
   private final List<Problem> others = new ArrayList<>();
   private long idsDone;
   private long problemCount;
-  private long emptyEntities;
 
   Tally(long ids) {
     this.ids = ids;
@@ -57,15 +56,6 @@ final class Tally {
 
   synchronized void copied(Kind kind, long count) {
     copied.add(kind, count, 0);
-  }
-
-  /** Counts an entity that has had events, and has neither an event nor a snapshot now. */
-  synchronized void foundEmpty() {
-    emptyEntities++;
-  }
-
-  synchronized long emptyEntities() {
-    return emptyEntities;
   }
 
   /** Counts what each side has at one place, and tells whether both have the same. */

@@ -196,6 +196,7 @@ class JdbcMoveTest {
                   return Set.of("carts");
                 })
             .stateTagger(id -> "prices")
+            .acceptDeletedEvents("Cart|wiped"::equals)
             .onProgress(progress::add)
             .run();
 
@@ -303,6 +304,7 @@ class JdbcMoveTest {
           JournalImport.from(beside.system(1), plugins)
               .tagger(event -> Set.of())
               .stateTagger(id -> "")
+              .acceptDeletedEvents("Cart|wiped"::equals)
               .run();
 
       assertThat(report.problems()).isEmpty();

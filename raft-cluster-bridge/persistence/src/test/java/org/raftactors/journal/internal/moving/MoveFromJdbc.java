@@ -32,6 +32,7 @@ final class MoveFromJdbc {
     return JournalImport.from(system, old)
         .tagger(event -> event.persistenceId().startsWith("Cart|") ? Set.of("carts") : Set.of())
         .stateTagger(id -> id.startsWith("Price|") ? "prices" : "")
+        .acceptDeletedEvents(id -> id.equals("Cart|wiped")) // It was closed by deleting its events.
         .run();
   }
 

@@ -145,10 +145,23 @@ class MovedEntitiesTest {
     Entity reopened = new Entity(old, "reopened");
     persist(reopened, 3);
     await(reopened.deleteTo(3));
-    assertMoves(importOf("reopened"), "reopened");
+    assertMoves(importOf("reopened").acceptDeletedEvents(id -> true), "reopened");
     persist(reopened, 2000);
     assertProblem(importOf("reopened"), "acceptDeletedEvents");
     assertMoves(importOf("reopened").acceptDeletedEvents(id -> true), "reopened");
+  }
+
+  @Test
+  void import_reportsAnEntityThatWouldRecoverEmpty_inTheFirstRun() {
+    String id = "all in its snapshot";
+    Entity entity = new Entity(old, id);
+    persist(entity, 3);
+    await(entity.snapshot("the only state"));
+    await(entity.deleteTo(3));
+
+    var without = OtherPlugins.of(JOURNAL, NO_SNAPSHOTS).inSystem(old);
+    assertProblem(importOf(without, id), "from 1 to 3, and no snapshot covers them");
+    assertMoves(importOf(id), id);
   }
 
   @Test
@@ -172,7 +185,7 @@ class MovedEntitiesTest {
   }
 
   @Test
-  void import_keepsCopiedEvents_unlessTheEntityIsClosedOrASnapshotCoversThem() {
+  void import_keepsCopiedEvents_unlessTheirDeletionIsAccepted() {
     Entity entity = new Entity(old, "closed later");
     persist(entity, 3);
     assertMoves(importOf("closed later"), "closed later");
@@ -182,7 +195,9 @@ class MovedEntitiesTest {
     assertThat(Entity.recover(replicated, "closed later")).hasSize(3);
 
     await(entity.deleteTo(3));
-    assertMoves(importOf("closed later"), "closed later");
+    assertProblem(importOf("closed later"), "Nothing was changed");
+    assertThat(Entity.recover(replicated, "closed later")).hasSize(3);
+    assertMoves(importOf("closed later").acceptDeletedEvents(id -> true), "closed later");
   }
 
   @Test
