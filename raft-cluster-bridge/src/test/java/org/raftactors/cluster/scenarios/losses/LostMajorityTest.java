@@ -168,9 +168,7 @@ class LostMajorityTest {
       cluster.founder("n3", FIRST);
       assertStops(cluster, "n3", "which was recovered from nodes [n1]");
       assertThat(read(cluster, "n1", "foreign")).containsOnly(NONE);
-      assertThat(mapOf(cluster.get("n1").node()).level())
-          .as("an admission raises it first")
-          .isZero();
+      assertThat(mapOf(cluster.get("n1").node()).named("n9")).isNull();
 
       cluster.down("n1");
       CompletionStage<Started> again = cluster.founder("n2", FIRST).started(); // nobody can tell it

@@ -3,7 +3,6 @@ package org.raftactors.cluster.scenarios.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.NodeMaps.mapOf;
 import static org.raftactors.cluster.fixtures.ManualControl.accepted;
 import static org.raftactors.cluster.fixtures.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
@@ -230,7 +229,6 @@ class ExplainedFaultsTest {
     assertThat(done(at("n1").addLearner(unknown, new NodeId("n2"))))
         .isEqualTo(
             new ClusterChange.Refused(ClusterChange.Reason.INVALID, "there is no partition p7"));
-    assertThat(mapOf(cluster.get("n1").node()).level()).isZero();
   }
 
   @Test

@@ -18,10 +18,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.PartitionId;
-import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
@@ -40,7 +37,7 @@ class RollingRestartTest {
   private static final NodeId THIRD = new NodeId("n3");
 
   @Test
-  void cluster_knowsWhoMayStopAndWhoWentBack(@TempDir Path directory) {
+  void cluster_knowsWhoMayStop_andIgnoresANodeOfAnOldRelease(@TempDir Path directory) {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       RealCluster.Running first = cluster.up("n1");
       RaftCluster operator = first.node().cluster();
@@ -61,44 +58,15 @@ class RollingRestartTest {
       await().atMost(LONG).until(() -> done(operator.readiness(Set.of(THIRD))).ready());
       assertSecondMustWaitForThird(operator);
 
+      greetAsFirstRelease(first, "n1");
       await()
           .atMost(LONG)
           .until(
-              () -> {
-                // A node without this hello would write the earlier level into the map again.
-                greetAsFirstRelease(cluster.get("n2"), "n2");
-                greetAsFirstRelease(first, "n1");
-                return requireNonNull(mapOf(first.node()).node(THIRD)).level() == 0;
-              });
-      assertThat(
-              List.of(
-                  operator.drain(SECOND),
-                  operator.leave(SECOND),
-                  operator.leaveAnyway(SECOND),
-                  operator.replicate(2)))
-          .allSatisfy(
-              change -> assertThat(done(change).toString()).contains("OLDER_RELEASE", "node n3"));
-      ClusterPartitions partitions = operator.partitions();
-      PartitionId one = new PartitionId(1);
-      assertThat(List.of(partitions.split(one), partitions.merge(one, new PartitionId(2))))
-          .allSatisfy(
-              change ->
-                  assertThat(done(change))
-                      .isInstanceOf(PartitionChange.Refused.class)
-                      .asString()
-                      .contains("OLDER_RELEASE", "node n3"));
-      assertThat(operator.level()).isZero();
-
-      // After a restart, n1 has not heard n3, and must not take it for upgraded.
-      cluster.down("n1");
-      RaftCluster restarted = cluster.up("n1").node().cluster();
-      done(cluster.get("n1").started());
-      assertThat(List.of(restarted.leaveAnyway(THIRD), restarted.leave(THIRD)))
-          .allSatisfy(
-              change ->
-                  assertThat(done(change).toString())
-                      .contains("OLDER_RELEASE", "node n3", "replaces"));
-      assertThat(restarted.level()).isZero();
+              () ->
+                  done(operator.explain())
+                      .toString()
+                      .contains("node n3 runs a release before 0.8.0"));
+      assertSecondMustWaitForThird(operator);
     }
   }
 

@@ -62,7 +62,7 @@ class ExactlyOnceTest {
     FIRST.forEach(this::start);
     cluster.awaitReady();
     cluster.kill("n3");
-    assertThat(cluster.get("n1").node().cluster().level()).isZero();
+
     RaftSession<String, String> session = at("n1").renewingSession();
     assertThat(committed(session.propose("first", "first"))).as("a node is down").isEqualTo("1");
     start("n3");

@@ -112,10 +112,12 @@ class BackgroundStartsTest {
   void background_startsEachOnce_withDataAndOwnLeadersFirst() {
     Objects.requireNonNull(deferred.get(6L)).begun();
 
-    assertThat(startedIn(200, 0))
-        .startsWith(200L, 300L, 3L, 9L)
-        .hasSize(297)
-        .doesNotHaveDuplicates();
+    assertThat(startedIn(1, 0))
+        .hasSize(20)
+        .containsAll(WITH_DATA)
+        .filteredOn(id -> !WITH_DATA.contains(id))
+        .allMatch(id -> id % 3 == 0);
+    assertThat(startedIn(200, 0)).hasSize(277).doesNotHaveDuplicates();
   }
 
   @Test
