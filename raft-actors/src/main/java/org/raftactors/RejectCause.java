@@ -167,17 +167,6 @@ public final class RejectCause {
           RejectReason.TOO_LARGE,
           "The answer to the query is too large to be sent to another node.");
 
-  /**
-   * The request exceeds a frame of remoting, and a node runs release 0.1.0, which cannot receive it
-   * in parts.
-   */
-  public static final RejectCause TOO_LARGE_FOR_OLDER_RELEASE =
-      lasting(
-          "too-large-for-older-release",
-          RejectReason.TOO_LARGE,
-          "The request exceeds a frame of remoting, and a node runs release 0.1.0, which"
-              + " cannot receive it in parts.");
-
   /** The leader's codec cannot decode the command. */
   public static final RejectCause COMMAND_UNREADABLE =
       lasting(
@@ -216,13 +205,6 @@ public final class RejectCause {
           "foreign-token",
           RejectReason.TOO_LARGE,
           "The token of the read names an entry that is not in the partition's history.");
-
-  /** The replica runs release 0.1.0, which cannot wait for the token of a read. */
-  public static final RejectCause TOKEN_UNSUPPORTED =
-      lasting(
-          "token-unsupported",
-          RejectReason.TOO_LARGE,
-          "The replica runs release 0.1.0, which cannot wait for the token of a read.");
 
   /** The request cannot be served now. The replica named no precise cause, so see its log. */
   public static final RejectCause UNAVAILABLE =
@@ -403,16 +385,6 @@ public final class RejectCause {
           "The request needs a format level that the cluster has not reached. To raise the"
               + " level, the system partition needs a leader, and every node must be known to read"
               + " the level.");
-
-  /**
-   * In release 0.2.0, the session for commands with type names has expired. It now renews itself.
-   */
-  public static final RejectCause SESSION_EXPIRED =
-      passing(
-          "session-expired",
-          RejectReason.UNAVAILABLE,
-          "The session that the client keeps for commands with type names has expired. The"
-              + " next command opens a new session.");
 
   /** The application has closed the session. */
   public static final RejectCause SESSION_CLOSED =

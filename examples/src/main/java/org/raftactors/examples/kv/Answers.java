@@ -212,9 +212,7 @@ final class Answers {
         && level instanceof ReadLevel.Stale stale
         && stale.token().isPresent()) {
       String message =
-          rejected.cause().equals(RejectCause.TOKEN_UNSUPPORTED)
-              ? rejected.detail()
-              : "token " + stale.token().get().asText() + " is not in the history of its partition";
+          "token " + stale.token().get().asText() + " is not in the history of its partition";
       return json(
           400,
           explained(

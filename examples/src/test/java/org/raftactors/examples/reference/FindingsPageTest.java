@@ -40,7 +40,7 @@ class FindingsPageTest {
       | Field | Content |
       |---|---|
       | `node`, `time`, `summary` | The node that asked the other nodes, the time on its clock, and the first line of the text answer. |
-      | `cluster` | The id of that node's cluster. Nodes of release 0.2.0 leave it out. |
+      | `cluster` | The id of that node's cluster. |
       | `findings` | The findings, the most urgent first. Each has `code`, `severity`, `node`, `partitions`, `text`, `remedy` and `figures`. Of equal findings of several replicas, the first lists the other nodes in `alsoOn`, and the others have `repeated`. |
       | `nodes` | The nodes. Each has `id`, `address`, `state`, `condition`, `ready`, `appVersion`, `drained`, `replicas`, `leaders`, `syncMicros` and `freeBytes`. |
       | `partitions` | The partitions. Each has `id`, `leader`, `term`, `commitIndex`, `bytes`, `move` and `replicas`. A replica has `node`, `role` and its `lag` in entries. If you ask about one partition, its replicas also have their terms and indexes. |

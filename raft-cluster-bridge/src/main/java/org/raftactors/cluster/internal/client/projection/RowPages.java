@@ -12,7 +12,6 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -123,10 +122,7 @@ public final class RowPages {
   private static ReadResult.Answered<RowPage> pageOf(
       MappedPartition from, ReadResult<byte[]> result) {
     if (result instanceof Rejection no) {
-      String hint =
-          no.cause().equals(RejectCause.QUERY_UNREADABLE) ? ". Its nodes need release 0.6.0" : "";
-      throw new IllegalStateException(
-          from.id() + " does not list its rows: " + no.cause().code() + hint);
+      throw new IllegalStateException(from.id() + " does not list its rows: " + no.cause().code());
     }
     var answer = (ReadResult.Answered<byte[]>) result;
     List<Letter> letters = Packet.decode(answer.result(), 0, answer.result().length).letters();

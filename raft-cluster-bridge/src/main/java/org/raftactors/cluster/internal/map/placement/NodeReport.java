@@ -18,10 +18,9 @@ import org.raftactors.internal.support.monitoring.StateSize;
  * @param measured false before it has counted requests for a whole interval
  * @param partitions those that were asked for, and the busiest and largest if these were
  * @param otherBytes upper bound of the size of all others that it leads
- * @param otherStoredBytes upper bound of the stored bytes of these others; 0 from release 0.2.0
- * @param slowDisk true if its recent syncs took so long that a partition which needs this node may
- *     be unable to keep a leader; always false from release 0.2.0
- * @param condition of the node; empty before its store has opened, and from releases up to 0.3.0
+ * @param otherStoredBytes upper bound of the stored bytes of these others
+ * @param slowDisk is false and unused, because the condition tells of a slow disk
+ * @param condition of the node; empty before its store has opened
  */
 public record NodeReport(
     NodeId node,
@@ -48,12 +47,6 @@ public record NodeReport(
 
   /** The same report with no more room than a second disk has, and with the node's condition. */
   public NodeReport with(long mostRoom, Optional<NodeCondition> latest) {
-    // A planner of release 0.3.0 avoids a broken disk only if that is reported as slow.
-    boolean isAvoided =
-        latest
-            .map(NodeCondition::verdict)
-            .filter(disk -> disk.isSlow() || disk.isBroken())
-            .isPresent();
     return new NodeReport(
         node,
         started,
@@ -62,7 +55,7 @@ public record NodeReport(
         partitions,
         otherBytes,
         otherStoredBytes,
-        isAvoided,
+        slowDisk,
         latest);
   }
 
@@ -73,9 +66,9 @@ public record NodeReport(
    * @param quantiles positions that each stand for an equal share of these; only of the busiest
    * @param size empty unless the node leads the partition
    * @param storedBytes the disk space of the leader's state machine, beside snapshots and log; 0
-   *     from other nodes, and from release 0.2.0
+   *     from other nodes
    * @param effort the work of the node's replica on snapshots; only in answers to polls that do not
-   *     ask for the busiest and largest partitions, and never from releases up to 0.3.0
+   *     ask for the busiest and largest partitions
    */
   public record Figures(
       PartitionId partition,

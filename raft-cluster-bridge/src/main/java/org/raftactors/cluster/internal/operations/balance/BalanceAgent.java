@@ -174,8 +174,6 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
       state.steering().follow(briefing.map(Briefing::preference).orElse(LeaderPreference.NONE));
       watchDisk(briefing.map(Briefing::otherDisks).orElse(List.of()));
     }
-    // A planner of release 0.2.0 would spread the leaders evenly again.
-    boolean abstains = briefing.isEmpty() && (isSlow() || !settings.preferredZone().isEmpty());
     List<CallFacts.Kind> calls =
         Attempts.get(getContext().getSystem()).status().stream().map(CallFacts.Kind::of).toList();
     Traits traits =
@@ -183,7 +181,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     poll.replyTo()
         .tell(
             new Polled(
-                takesPart() && !abstains
+                takesPart()
                     ? Optional.of(report(poll.detailed()).with(traits))
                     : Optional.empty()));
     return this;

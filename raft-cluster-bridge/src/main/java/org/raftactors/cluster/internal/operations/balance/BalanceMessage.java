@@ -8,7 +8,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.runtime.state.LeaderPreference;
 import org.raftactors.cluster.internal.support.disk.DiskWatch.DiskSample;
 
-/** Messages between the node that plans and all nodes. Nodes of the first release are sent none. */
+/** Messages between the node that plans and all nodes. */
 public sealed interface BalanceMessage {
 
   /**
@@ -27,9 +27,7 @@ public sealed interface BalanceMessage {
    */
   record Briefing(LeaderPreference preference, List<DiskSample> otherDisks) {}
 
-  /**
-   * Asks a node whether an operator may give it a leadership. Nodes of release 0.2.0 are not asked.
-   */
+  /** Asks a node whether an operator may give it a leadership. */
   record Inquire(ActorRef<Willingness> replyTo) implements BalanceMessage, BalanceAgent.Command {}
 
   /**

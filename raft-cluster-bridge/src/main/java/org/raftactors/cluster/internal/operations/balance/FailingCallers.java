@@ -29,11 +29,7 @@ final class FailingCallers {
   static Set<NodeId> toAvoid(List<LeaderReport> reports, long nodes) {
     Map<String, Set<NodeId>> failing = new HashMap<>();
     for (LeaderReport report : reports) {
-      List<CallFacts.Kind> kinds = report.traits().flatMap(Traits::calls).orElse(null);
-      if (kinds == null) {
-        return Set.of(); // An earlier release would never report that it fails, too.
-      }
-      for (CallFacts.Kind kind : kinds) {
+      for (CallFacts.Kind kind : report.traits().flatMap(Traits::calls).orElse(List.of())) {
         if (kind.onlyFails()) {
           failing.computeIfAbsent(kind.name(), any -> new TreeSet<>()).add(report.node());
         }

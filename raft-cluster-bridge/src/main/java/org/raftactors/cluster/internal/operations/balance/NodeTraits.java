@@ -39,7 +39,6 @@ final class NodeTraits {
   void update(List<LeaderReport> reports, ClusterMap map) {
     latest.clear();
     for (LeaderReport report : reports) {
-      votes.remove(report.node()); // The node may have gone back to release 0.2.0.
       report.traits().ifPresent(own -> latest.put(report.node(), own));
     }
     latest.forEach((node, own) -> votes.put(node, own.preferredZone()));

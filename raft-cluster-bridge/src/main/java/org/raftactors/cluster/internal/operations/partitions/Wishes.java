@@ -180,7 +180,7 @@ public record Wishes(ClusterMap first) {
           && (there == null
               ? !map.partitions().applications().isEmpty()
               : there.part().isPresent())) {
-        // Programs for release 0.2.0 may use such names, but they have no named applications.
+        // The data of release 0.2.0 may have such names, but has no named applications.
         return refused(
             Reason.INVALID,
             "names that begin with %s belong to named applications: choose another name"

@@ -6,7 +6,7 @@ import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 
 /** The room on the disk of a node, by what it allows the replicas there to do. */
 enum DiskRoom {
-  /** They can lead and follow. A node of release 0.1.0 does not tell, and is assumed to. */
+  /** They can lead and follow. */
   ENOUGH,
   /** They store writes as followers, but take none as leaders, except in the system partition. */
   LOW,

@@ -118,21 +118,13 @@ record FactsInquiry(
 
   /** The facts of any other node than the one that was asked for must not enter a diagnosis. */
   private NodeAnswer answer(NodeFacts facts, long clockAhead) {
-    String theirs = facts.belonging().isPresent() ? facts.cluster() : strangerThere().orElse("");
+    String theirs = facts.cluster();
     boolean isStranger = !theirs.isEmpty() && !cluster().orElse(theirs).equals(theirs);
     if (isStranger || !facts.node().equals(node.id())) {
       Kind kind = isStranger ? Kind.OTHER_CLUSTER : Kind.OTHER_NODE;
       return new NodeAnswer(kind, address(), NodeFacts.ofStranger(facts.node(), theirs), 0);
     }
     return new NodeAnswer(Kind.TOLD, address(), facts, clockAhead);
-  }
-
-  /** The facts of release 0.2.0 name no cluster, but the hellos from that address may have. */
-  private Optional<String> strangerThere() {
-    return state.presence().ignored().recent().stream()
-        .filter(each -> each.address().equals(address()) && !state.presence().isPresent(node.id()))
-        .flatMap(each -> each.cluster().stream())
-        .findFirst();
   }
 
   private Optional<String> cluster() {

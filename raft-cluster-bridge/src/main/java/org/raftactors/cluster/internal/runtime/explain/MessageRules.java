@@ -136,8 +136,7 @@ record MessageRules(NodeId node, Findings findings) {
           .report(
               "They are delivered as soon as the partitions of both keys can write, unless their"
                   + " pair is stalled. See to any findings about partitions, replicas and pairs."
-                  + " If there are none, `stalled-pairs` names some keys with the cause `late`."
-                  + " Also check that all nodes run release 0.4.0 or later.");
+                  + " If there are none, `stalled-pairs` names some keys with the cause `late`.");
     }
   }
 }

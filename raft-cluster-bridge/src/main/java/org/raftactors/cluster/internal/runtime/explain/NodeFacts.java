@@ -161,7 +161,7 @@ public record NodeFacts(
    * @param stateDifferences as in {@link org.raftactors.internal.actor.shared.Alarms}
    * @param writesDiffer the last alarm about different writes, which names replica and entry
    * @param refusedEntries entries that its replicas have refused for a key of another partition
-   * @param stopping true once its stop has begun; always false from release 0.2.0
+   * @param stopping true once its stop has begun
    */
   public record Life(
       boolean started,

@@ -272,7 +272,7 @@ public final class HandOver {
     if (2 * storing <= voters.size()) {
       return Optional.empty(); // this leader still serves reads, and a successor might not
     }
-    // A node of an older release tells nothing, so its disk may be no better.
+    // The disk of a node that has told nothing yet may be no better.
     Predicate<MappedNode> isKnown = node -> conditions.of(node.id()).isPresent();
     return successor(state, id, turn, node -> node.mayLead() && (isDrained || isKnown.test(node)))
         .or(() -> successor(state, id, turn, isKnown));

@@ -17,7 +17,7 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
  * <p>The new cluster may start its projections before the client's next probe. So once the client
  * has shared a Pekko cluster with a node, it needs a recent answer that confirms this. Nodes are
  * recognized by their answers, and never by a role. A client that has never shared their cluster
- * needs no confirmation, and a node before release 0.6.0 always confirms.
+ * needs no confirmation.
  *
  * <p>The {@link Prober} owns this object, and any thread may call {@link #isConfirmed}. Nothing is
  * durable. Times are monotonic nanoseconds.

@@ -11,8 +11,7 @@ import org.raftactors.cluster.internal.support.disk.NodeCondition;
 
 /**
  * What each node has last told about its disk and its stop, including this node. A node that has
- * told nothing, as releases up to 0.3.0 do, counts as well. Nothing of it is durable. For any
- * thread.
+ * told nothing yet counts as well. Nothing of it is durable. For any thread.
  */
 public final class Conditions {
 
@@ -37,7 +36,7 @@ public final class Conditions {
     return own.get();
   }
 
-  /** Notes what a node has told. It tells nothing after it has gone back to an older release. */
+  /** Notes what a node has told. */
   public void heard(NodeId node, Optional<NodeCondition> condition) {
     if (condition.isEmpty()) {
       told.remove(node);

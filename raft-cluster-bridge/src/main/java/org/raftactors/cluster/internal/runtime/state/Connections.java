@@ -19,8 +19,7 @@ import org.raftactors.internal.network.clientlink.ClientLinks;
 /**
  * Tells which nodes have a good connection to each other. A connection is <b>good</b> if hellos
  * arrive in both directions, and few of them are late or lost. Each node judges its own
- * connections, and lists the good connections in its hellos. A node of release 0.3.0 or earlier
- * lists nothing, so its connections are judged only from their other ends.
+ * connections, and lists the good connections in its hellos.
  *
  * <p>A connection is <b>poor</b> if 4 of its last 16 samples have lost a hello, or have taken more
  * than 500 ms for the round trip. It is good again after 6 good samples in a row. The cluster
@@ -47,7 +46,7 @@ public final class Connections {
    * @param hearsWell true if the receiver's hellos arrive, and few of them are late or lost
    * @param connected the nodes to which the sender has a good connection
    * @param link empty if the sender takes no links for clients
-   * @param cold true if the sender is cold. Releases up to 0.5.0 never say so
+   * @param cold true if the sender is cold.
    */
   public record Signal(
       long count,
@@ -165,7 +164,7 @@ public final class Connections {
     hasCaughtUp = true;
   }
 
-  /** Takes in a hello, which has no signal if it comes from an earlier release. */
+  /** Takes in a hello. */
   public void heard(NodeId node, Optional<Signal> signal) {
     Peer peer = peers.computeIfAbsent(node.value(), any -> new Peer());
     long now = millis();

@@ -37,10 +37,4 @@ class FailingCallersTest {
     assertThat(avoided("b", "")).containsExactly("b");
     assertThat(avoided("ab", "")).isEmpty();
   }
-
-  @Test
-  void nobody_isAvoided_whileANodeRunsAnEarlierRelease() {
-    olderNode = "c";
-    assertThat(avoided("a", "")).isEmpty();
-  }
 }
