@@ -32,7 +32,6 @@ import org.raftactors.cluster.internal.client.routing.BatchReplies;
 import org.raftactors.cluster.internal.client.routing.Routes;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.node.LastWrites;
-import org.raftactors.cluster.internal.node.NodeActor;
 import org.raftactors.cluster.internal.node.NodeSetup;
 import org.raftactors.cluster.internal.node.OperatorServer;
 import org.raftactors.cluster.internal.node.Preconditions;
@@ -325,7 +324,7 @@ final class NodeLifecycle {
                 OPENING_PAUSE.toMillis(),
                 StorageSettings.closeTimeout(system.settings().config()))
             .await();
-    upgrade.opened(opened.directory());
+
     partitionSettings =
         new RoomWait(process, this::isStopping, state::waitFor)
             .retry(
@@ -446,7 +445,7 @@ final class NodeLifecycle {
       if (stopping) {
         throw new NodeStartException("node " + settings.self() + " was stopped while it started");
       }
-      actor = upgrade.spawn(NodeActor.create(setup));
+      actor = upgrade.spawn(setup);
       system.systemActorOf(MoveController.create(settings, polls), "raft-moves", OwnActors.PROPS);
       balancing.start(system, state, addresses, opened);
       backups.lend();

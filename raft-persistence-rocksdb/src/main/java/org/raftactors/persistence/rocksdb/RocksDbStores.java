@@ -80,6 +80,17 @@ public final class RocksDbStores {
   }
 
   /**
+   * Tells whether anything in this actor system has begun to open a store. Not API.
+   *
+   * @param configPath configuration path of the store's settings
+   * @return true if so, whatever has become of the store
+   */
+  @InternalApi
+  public boolean isUsed(String configPath) {
+    return registry.has(configPath);
+  }
+
+  /**
    * Lets event loops write and sync their own events while the disk is fast. Not API.
    *
    * @param configPath configuration path of the store's settings

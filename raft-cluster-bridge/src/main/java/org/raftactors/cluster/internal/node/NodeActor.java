@@ -79,6 +79,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private final ClusterJoiner joiner;
   private final Hosting hosting;
   private final Launch launch;
+  private final UpgradeWait upgrade;
   private final Upkeep upkeep;
   private final OwnCondition condition;
   private final ClusterReports reports;
@@ -90,8 +91,12 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private String forgotten = "";
 
   private NodeActor(
-      ActorContext<NodeCommand> context, TimerScheduler<NodeCommand> timers, NodeSetup setup) {
+      ActorContext<NodeCommand> context,
+      TimerScheduler<NodeCommand> timers,
+      NodeSetup setup,
+      UpgradeWait upgrade) {
     super(context);
+    this.upgrade = upgrade;
     setup.state().runsIn(context.getSelf());
     this.process = ProcessEnvironment.of(context.getSystem());
     this.setup = setup;
@@ -134,9 +139,9 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   /** The behavior, to be spawned under the name {@code Addresses.NODE} below {@code /system}. */
-  public static Behavior<NodeCommand> create(NodeSetup setup) {
+  static Behavior<NodeCommand> create(NodeSetup setup, UpgradeWait upgrade) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new NodeActor(context, timers, setup)));
+        context -> Behaviors.withTimers(timers -> new NodeActor(context, timers, setup, upgrade)));
   }
 
   @Override
@@ -213,6 +218,10 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     }
     if (loaded) {
       return recall(rollbackGuard.notWritten());
+    }
+    Optional<String> unchecked = upgrade.loaded(setup.store().directory(), events, found);
+    if (unchecked.isPresent()) {
+      return refuse(new NodeRefusal(unchecked.get(), true, null));
     }
     loaded = true;
     Behavior<NodeCommand> next = recall(rollbackGuard.loaded(found, now()));
@@ -516,6 +525,9 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       } else if (output instanceof BootstrapOutput.Refuse refuse) {
         return refuse(refuse.reason());
       } else {
+        if (output instanceof BootstrapOutput.Persist) {
+          upgrade.mark(setup.store().directory());
+        }
         entering.carryOut(output);
       }
     }

@@ -104,7 +104,7 @@ final class UpgradeCheck {
       return false;
     } else if (hello.level() < FormatLevel.BASE) {
       refuse("node %s runs a release before 0.8.0".formatted(from));
-    } else if (hello.map().orElse(0L) <= version()) {
+    } else if (hello.map().filter(map -> map <= version()).isPresent()) {
       refuseBeside(from, level());
     }
     return refusal.isEmpty();
@@ -119,7 +119,10 @@ final class UpgradeCheck {
     }
   }
 
-  /** Takes in the request of a new node, which may take the place of a member that is lost. */
+  /**
+   * Takes in the request of a new node, which may take the place of a member that is lost. A member
+   * that still asks to join has no replica, so it does not count either.
+   */
   void heard(JoinRequest request) {
     boolean isForThisCluster =
         ClusterKind.from(request.kind()).accepts(cluster.clusterId())
@@ -130,11 +133,18 @@ final class UpgradeCheck {
     if (isForThisCluster && members().contains(request.replaces())) {
       replaced.add(request.replaces());
     }
+    boolean isAdmitted =
+        known.map(Whereabouts::nodes).orElse(List.of()).stream()
+            .anyMatch(
+                it -> it.id().value().equals(request.node()) && it.store().equals(request.store()));
+    if (isAdmitted && request.cluster().isEmpty()) {
+      upgraded.putIfAbsent(request.node(), 0L);
+    }
   }
 
   private void refuseBeside(String node, int level) {
     refuse(
-        "node %s runs an earlier release, which can run beside this release only at format level %s, but the cluster has level %s"
+        "node %s runs an earlier release, which can run beside this release only at format level %s, and that node knows only level %s"
             .formatted(node, FormatLevel.BASE, level));
   }
 

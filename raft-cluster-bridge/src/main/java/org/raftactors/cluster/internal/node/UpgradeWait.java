@@ -1,8 +1,10 @@
 package org.raftactors.cluster.internal.node;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.internal.map.bootstrap.RecordEvent;
+import org.raftactors.cluster.internal.map.rollback.NodeNotes;
 import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
@@ -26,14 +29,18 @@ import org.raftactors.cluster.internal.operations.inspect.NodeFiles;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
+import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.cluster.internal.support.storage.NodeDirectory;
 import org.raftactors.cluster.internal.support.storage.StorageSettings;
+import org.raftactors.cluster.internal.support.storage.StoreOpening;
 import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +49,9 @@ import org.slf4j.LoggerFactory;
  * Until then, no file changes, so the release that wrote the data can still run on it.
  *
  * <p>While the node waits, this class is the behavior of the node's actor, which later becomes the
- * {@link NodeActor}. A node that has passed leaves the empty file {@link NodeDirectory#levelMark}.
- * Its next starts then neither read the store twice nor wait for nodes that are down. If a crash
- * loses that file, the check is repeated.
+ * {@link NodeActor}. A member that has passed, and a node that enters a cluster, leave the empty
+ * file {@link NodeDirectory#levelMark}. Their next starts then neither read the store twice nor
+ * wait for nodes that are down. If a crash loses that file, the check is repeated.
  */
 public final class UpgradeWait {
 
@@ -52,6 +59,9 @@ public final class UpgradeWait {
 
   /** Intervals between two attempts to connect to the other nodes anew. */
   private static final int RECONNECT_EVERY = 4;
+
+  /** Between two attempts to read a store that the process before this one is still closing. */
+  private static final Duration LOCK_PAUSE = Duration.ofSeconds(1);
 
   private final ThrottledLog repeated = new ThrottledLog(LOG);
   private final ActorSystem<?> system;
@@ -63,6 +73,11 @@ public final class UpgradeWait {
 
   /** The actor that waits, until it has become the actor of the node. */
   private volatile @Nullable ActorRef<NodeCommand> actor;
+
+  private volatile boolean isCheckedMember;
+
+  /** The reason why a store without the mark could not be read, with the remedy. */
+  private volatile String unread = "";
 
   private long intervals;
 
@@ -85,7 +100,13 @@ public final class UpgradeWait {
    * @throws NodeStartException with the steps to take, if a node runs an earlier release
    */
   public void await(Path directory, BooleanSupplier stopping) {
-    Optional<Stopped> waiting = read(directory).filter(node -> !node.check().hasPassed());
+    Optional<Stopped> member = Optional.empty();
+    if (!Files.exists(new NodeDirectory(directory).levelMark())
+        && Files.exists(directory.resolve("CURRENT"))) {
+      member = readOnceClosed(directory, stopping);
+    }
+    isCheckedMember = member.isPresent();
+    Optional<Stopped> waiting = member.filter(node -> !node.check().hasPassed());
     if (waiting.isEmpty()) {
       return;
     }
@@ -108,40 +129,66 @@ public final class UpgradeWait {
     }
   }
 
-  /** Returns nothing for a directory that has passed before, or belongs to no cluster. */
-  private Optional<Stopped> read(Path directory) {
-    if (Files.exists(new NodeDirectory(directory).levelMark())
-        || !Files.exists(directory.resolve("CURRENT"))) {
+  /** Returns nothing for a store that belongs to no cluster, or cannot be read. */
+  private Optional<Stopped> readOnceClosed(Path directory, BooleanSupplier stopping) {
+    Config config = system.settings().config();
+    if (NodeEnvironment.of(system).stores().isUsed(system, StorageSettings.storePath(config))) {
+      unread = "a persistent actor had opened the store. Start the node before such actors";
       return Optional.empty();
     }
-    Optional<Path> mark =
-        StorageSettings.markDirectory(system.settings().config()).map(process::path);
-    return process.call(
-        () -> {
-          try (NodeFiles files = NodeFiles.open(directory, Optional.empty(), mark)) {
-            return isMember(RecordEvent.sinceRecovery(files.events()))
-                ? Optional.of(
-                    new Stopped(
-                        new UpgradeCheck(
-                            settings.self(), files.record(), files.notes().whereabouts()),
-                        files.store().storeId().toString()))
-                : Optional.empty();
-          } catch (IOException e) {
-            // The opening for writing repairs or refuses such a store, and names the remedy.
-            LOG.info("the format level of {} cannot be read: {}", directory, e.getMessage());
-            return Optional.empty();
-          }
-        });
+    Optional<Path> mark = StorageSettings.markDirectory(config).map(process::path);
+    return new StoreOpening<>(
+            process,
+            () -> process.call(() -> read(directory, mark)),
+            stopping,
+            LOCK_PAUSE.toMillis(),
+            StorageSettings.closeTimeout(config))
+        .await();
   }
 
-  private static boolean isMember(List<RecordEvent> events) {
+  private Optional<Stopped> read(Path directory, Optional<Path> mark) {
+    try (NodeFiles files = NodeFiles.open(directory, Optional.empty(), mark)) {
+      if (!isMember(files.events())) {
+        return Optional.empty();
+      }
+      var check = new UpgradeCheck(settings.self(), files.record(), files.notes().whereabouts());
+      return Optional.of(new Stopped(check, files.store().storeId().toString()));
+    } catch (IOException e) {
+      if (e.getCause() instanceof RocksDbStoreException cause && cause.reason() == Reason.LOCKED) {
+        throw cause;
+      }
+      // The opening for writing repairs such a store, or refuses it with the remedy.
+      unread = "the store was unreadable: %s. Start the node again".formatted(e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isMember(List<RecordEvent> all) {
+    List<RecordEvent> events = RecordEvent.sinceRecovery(all);
     return !events.isEmpty()
         && events.stream()
             .noneMatch(it -> it instanceof RecordEvent.Left || it instanceof RecordEvent.Fenced);
   }
 
-  /** Notes that the store in a directory has been opened after the check. */
-  public void opened(Path directory) {
+  /**
+   * Finishes the check with what the node's actor has read from the open store.
+   *
+   * @return the reason for a refusal, if the check was needed and could not be made
+   */
+  Optional<String> loaded(Path directory, List<RecordEvent> events, NodeNotes notes) {
+    boolean hasLevel = notes.whereabouts().map(Whereabouts::level).orElse(0) >= FormatLevel.BASE;
+    if (isCheckedMember || hasLevel) {
+      mark(directory);
+    } else if (!unread.isEmpty() && isMember(events)) {
+      return Optional.of(
+          "its cluster is not known to have format level %s, and it could not check that all nodes run this release, because %s"
+              .formatted(FormatLevel.BASE, unread));
+    }
+    return Optional.empty();
+  }
+
+  /** Notes that the store belongs to a cluster whose nodes all read the level. */
+  void mark(Path directory) {
     try {
       new NodeDirectory(directory).markLevel();
     } catch (IOException e) {
@@ -151,7 +198,8 @@ public final class UpgradeWait {
   }
 
   /** Spawns the node's actor, or lets the actor that has waited become it. */
-  public ActorRef<NodeCommand> spawn(Behavior<NodeCommand> node) {
+  public ActorRef<NodeCommand> spawn(NodeSetup setup) {
+    Behavior<NodeCommand> node = NodeActor.create(setup, this);
     ActorRef<NodeCommand> waiter = actor;
     if (waiter == null) {
       return system.systemActorOf(node, Addresses.NODE, OwnActors.PROPS);

@@ -91,8 +91,7 @@ class HellosTest {
     Greeting greeting =
         new Greeting(from, store, List.of("n1", "n2"), 1, Optional.empty(), false, false, "");
     ClusterView view = new ClusterView(ClusterView.Standing.NONE, from, List.of(), 0);
-    return new NodeCommand.Hello(
-        NodeCommand.VERSION, "n1", run, number, false, greeting, view, Optional.of(news));
+    return OwnHellos.toN1(run, number, greeting, view, Optional.of(news));
   }
 
   private static MappedNode node(String id, NodeStanding standing) {

@@ -101,7 +101,7 @@ class NodeActorTest {
     Greeting greeting =
         new Greeting("no id", "s", List.of("n1"), 1, Optional.empty(), false, false, "");
     ClusterView view = new ClusterView(ClusterView.Standing.NONE, "x", List.of(), 0);
-    node.tell(new NodeCommand.Hello(1, "n1", 1, 1, false, greeting, view, Optional.empty()));
+    node.tell(OwnHellos.toN1(1, 1, greeting, view, Optional.empty()));
     long asked = node.asked.get();
     await().atMost(LONG).until(() -> node.asked.get() > asked + 4);
     assertThat(node.state.stopped()).isNotDone();

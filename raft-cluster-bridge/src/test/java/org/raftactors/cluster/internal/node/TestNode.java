@@ -136,7 +136,9 @@ public final class TestNode {
             gaveWay::complete,
             by -> {},
             System.nanoTime());
-    Behavior<NodeCommand> actor = Behaviors.intercept(HelloCount::new, NodeActor.create(setup));
+    var upgrade = new UpgradeWait(system, settings, setup.addresses(), state);
+    Behavior<NodeCommand> actor =
+        Behaviors.intercept(HelloCount::new, NodeActor.create(setup, upgrade));
     system.systemActorOf(actor, Addresses.NODE, Props.empty());
   }
 

@@ -10,6 +10,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
 import org.raftactors.cluster.internal.map.bootstrap.NodeRecord;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.Whereabouts;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand.Hello;
@@ -107,6 +108,17 @@ class UpgradeCheckTest {
   }
 
   @Test
+  void memberThatHasNotFinishedItsJoin_isNotAwaited() {
+    var joining = new MappedNode(new NodeId("n4"), "s4", "h", 1, "", 8, true, NodeStanding.JOINING);
+    var later = checkOf(MAP.with(joining));
+    later.heard(waiting("n2", 5));
+    later.heard(waiting("n3", 5));
+    assertThat(later.waitsFor()).contains("It waits for [n4]");
+    later.heard(new JoinRequest(1, "n4", "s4", "h", 1, 8, "", Optional.empty(), Optional.empty()));
+    assertThat(later.hasPassed()).isTrue();
+  }
+
+  @Test
   void founderWithoutARecord_countsAsUpgraded() {
     check.heard(helloOfN2(Optional.empty(), 8, 0, true));
     assertThat(check.waitsFor()).contains("It waits for [n3]");
@@ -121,7 +133,7 @@ class UpgradeCheckTest {
     var beside = checkOf(MAP);
     beside.heard(helloOfN2(Optional.of(CLUSTER), 8, 5, false));
     beside.heard(new Upgrading("c", "n3", "", 0, true));
-    assertThat(beside.refusal().orElseThrow()).contains("the cluster has level 6");
+    assertThat(beside.refusal().orElseThrow()).contains("knows only level 6");
     assertThat(beside.hasPassed()).isFalse();
   }
 
@@ -140,6 +152,6 @@ class UpgradeCheckTest {
 
     var other = checkOf(MAP);
     other.heard(answerWithLevel(7));
-    assertThat(other.refusal().orElseThrow()).contains("the cluster has level 7");
+    assertThat(other.refusal().orElseThrow()).contains("knows only level 7");
   }
 }

@@ -64,6 +64,11 @@ public final class StoreRegistry implements Extension {
     return started;
   }
 
+  /** Tells whether a store has begun to open in this actor system. */
+  public synchronized boolean has(String configPath) {
+    return byConfigPath.containsKey(configPath);
+  }
+
   private synchronized void closeAll() {
     terminated = true;
     byConfigPath.values().forEach(StoreEngine::close);

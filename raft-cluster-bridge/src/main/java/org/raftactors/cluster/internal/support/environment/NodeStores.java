@@ -31,6 +31,17 @@ public interface NodeStores {
   RocksDbStore open(ClassicActorSystemProvider system, String configPath);
 
   /**
+   * Tells whether anything in an actor system has begun to open a store.
+   *
+   * @param system a typed or classic actor system
+   * @param configPath the path of the settings of the store
+   * @return true if the store cannot be opened read-only any more
+   */
+  default boolean isUsed(ClassicActorSystemProvider system, String configPath) {
+    return false;
+  }
+
+  /**
    * Returns the deletions of a store.
    *
    * @param system a typed or classic actor system

@@ -29,6 +29,11 @@ final class RealStores implements NodeStores {
   }
 
   @Override
+  public boolean isUsed(ClassicActorSystemProvider system, String configPath) {
+    return RocksDbStores.get(system).isUsed(configPath);
+  }
+
+  @Override
   public StoreCleanup cleanup(ClassicActorSystemProvider system, String configPath) {
     return new Cleanup(new RocksDbCleanup(system, configPath));
   }
