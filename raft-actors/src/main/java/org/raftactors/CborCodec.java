@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 import org.raftactors.internal.support.codec.bounded.BoundedCbor;
 import org.raftactors.internal.support.codec.bounded.CborDepth;
+import org.raftactors.internal.support.codec.bounded.CborHeads;
 import org.raftactors.internal.support.codec.bounded.LargeStack;
 import org.raftactors.internal.support.codec.cbor.CborErasedTypes;
 import org.raftactors.internal.support.codec.cbor.CborExactReader;
 import org.raftactors.internal.support.codec.cbor.CborLanguage;
-import org.raftactors.internal.support.codec.cbor.CborLongs;
 import org.raftactors.internal.support.codec.cbor.CborMappers;
 import org.raftactors.internal.support.codec.cbor.CborMigratedItems;
 import org.raftactors.internal.support.codec.cbor.CborMissingFields;
@@ -83,10 +83,6 @@ import org.raftactors.internal.support.pekko.Versions;
  * @param <T> the values
  */
 public final class CborCodec<T> implements Codec<T> {
-
-  static {
-    CborExactReader.findWith(codec -> codec.exactReader);
-  }
 
   /**
    * How a codec reads.
@@ -388,6 +384,12 @@ public final class CborCodec<T> implements Codec<T> {
     return type;
   }
 
+  /** {@return the reader, which also knows the values that need no check} */
+  @InternalApi
+  public CborExactReader exactReader() {
+    return exactReader;
+  }
+
   @Override
   public byte[] encode(T value) {
     return encodeWithin(value, Integer.MAX_VALUE, CborDepth.MOST);
@@ -453,7 +455,7 @@ public final class CborCodec<T> implements Codec<T> {
   @Override
   public T decode(byte[] bytes, int offset, int length) {
     boolean isLong = type == Long.class && migration == null;
-    Long number = isLong ? CborLongs.read(bytes, offset, length) : null;
+    Long number = isLong ? CborHeads.readLong(bytes, offset, length) : null;
     if (number != null) {
       return type.cast(number);
     }

@@ -11,15 +11,7 @@ public final class CborDepth {
   /** So many levels take less than a quarter of the usual stack of 1 MiB in a new JVM. */
   static final int SHALLOW = 100;
 
-  private static final int BYTES = 2;
-  private static final int TEXT = 3;
-  private static final int ARRAY = 4;
-  private static final int MAP = 5;
-  private static final int TAG = 6;
-  private static final int ONE_BYTE = 24;
-  private static final int EIGHT_BYTES = 27;
-  private static final int INDEFINITE = 31;
-  private static final int BREAK = 0xff;
+  private static final byte BREAK = (byte) 0xff;
 
   /** The number of items that an open container lacks if only a break ends it. */
   private static final long UNTIL_BREAK = Long.MAX_VALUE;
@@ -40,30 +32,25 @@ public final class CborDepth {
     long[] lacking = new long[8];
     lacking[0] = UNTIL_BREAK;
     int depth = 0;
-    for (int at = start; at < end; ) {
-      int head = bytes[at++] & 0xff;
-      int kind = head >>> 5;
-      int argument = head & INDEFINITE;
-      long number = argument;
-      if (argument >= ONE_BYTE && argument <= EIGHT_BYTES) {
-        number = 0;
-        for (int size = 1 << (argument - ONE_BYTE); size > 0 && at < end; size--) {
-          number = number << 8 | (bytes[at++] & 0xff);
-        }
-      }
+    for (int at = start; at < end && CborHeads.sizeOf(bytes[at]) <= end - at; ) {
+      byte head = bytes[at];
+      long number = CborHeads.numberAt(bytes, at);
+      at += CborHeads.sizeOf(head);
+      int kind = CborHeads.kindOf(head);
       long count = number < 0 ? end - at : Math.min(number, end - at);
       if (head == BREAK) {
         lacking[depth] = 0;
-      } else if (kind != TAG) {
+      } else if (kind != CborHeads.TAG) {
         lacking[depth]--;
-        if (argument == INDEFINITE || kind == ARRAY || kind == MAP) {
+        if (!CborHeads.hasNumber(head) || kind == CborHeads.ARRAY || kind == CborHeads.MAP) {
           if (++depth > SHALLOW) {
             return true;
           } else if (depth == lacking.length) {
             lacking = Arrays.copyOf(lacking, SHALLOW + 1);
           }
-          lacking[depth] = argument == INDEFINITE ? UNTIL_BREAK : kind == MAP ? 2 * count : count;
-        } else if (kind == BYTES || kind == TEXT) {
+          lacking[depth] =
+              CborHeads.hasNumber(head) ? (kind == CborHeads.MAP ? 2 * count : count) : UNTIL_BREAK;
+        } else if (kind == CborHeads.BYTES || kind == CborHeads.TEXT) {
           at += (int) count;
         }
       }

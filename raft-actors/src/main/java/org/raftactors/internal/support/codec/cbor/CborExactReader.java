@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.CborCodec;
@@ -53,9 +52,6 @@ public final class CborExactReader {
   public interface Input {
     @Nullable Object readWith(ObjectReader reader) throws IOException;
   }
-
-  /** Set by {@link CborCodec}, whose public methods must not name this class. */
-  private static volatile Function<CborCodec<?>, @Nullable CborExactReader> finder = codec -> null;
 
   private final Class<?> type;
   private final CBORMapper mapper;
@@ -107,13 +103,9 @@ public final class CborExactReader {
     this.confirmed = new boolean[plain.length];
   }
 
-  public static void findWith(Function<CborCodec<?>, @Nullable CborExactReader> ofCodec) {
-    finder = ofCodec;
-  }
-
   /** Returns null for a codec that is no {@link CborCodec}. */
   public static @Nullable CborExactReader of(Codec<?> codec) {
-    return KeyedCodec.withoutKeys(codec) instanceof CborCodec<?> cbor ? finder.apply(cbor) : null;
+    return KeyedCodec.withoutKeys(codec) instanceof CborCodec<?> cbor ? cbor.exactReader() : null;
   }
 
   public boolean isExact() {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.raftactors.internal.support.codec.bounded.CborHeads;
 
 /**
  * Checks that the texts in a CBOR document are UTF-8. Jackson reads more: halves of surrogate
@@ -16,12 +17,6 @@ import java.nio.charset.StandardCharsets;
  * is no CBOR it stops: Jackson says what is wrong there.
  */
 public final class CborText {
-
-  private static final int BYTES = 2;
-  private static final int TEXT = 3;
-  private static final int ARGUMENT = 0x1f;
-  private static final int ONE_BYTE = 24;
-  private static final int EIGHT_BYTES = 27;
 
   /** Eight bytes at a time: most texts are ASCII, and each command is read at each replica. */
   private static final VarHandle LONGS =
@@ -35,30 +30,22 @@ public final class CborText {
   public static void check(byte[] bytes, int offset, int length) throws CharacterCodingException {
     int end = offset + length;
     for (int at = offset; at < end; ) {
-      int kind = (bytes[at] & 0xff) >>> 5;
-      int argument = bytes[at] & ARGUMENT;
-      at++;
-      long value = argument;
-      if (argument >= ONE_BYTE && argument <= EIGHT_BYTES) {
-        int size = 1 << (argument - ONE_BYTE);
-        if (size > end - at) {
-          return;
-        }
-        value = 0;
-        for (int i = 0; i < size; i++) {
-          value = value << 8 | (bytes[at++] & 0xff);
-        }
-      } else if (argument > EIGHT_BYTES) {
-        continue; // the begin or the end of an item in pieces, which follow as items of their own
+      byte head = bytes[at];
+      if (CborHeads.sizeOf(head) > end - at) {
+        return;
       }
-      if (kind == BYTES || kind == TEXT) {
-        if (value < 0 || value > end - at) {
+      long size = CborHeads.numberAt(bytes, at);
+      at += CborHeads.sizeOf(head);
+      int kind = CborHeads.kindOf(head);
+      // The pieces of an item without a size follow as items of their own.
+      if ((kind == CborHeads.BYTES || kind == CborHeads.TEXT) && CborHeads.hasNumber(head)) {
+        if (size < 0 || size > end - at) {
           return;
         }
-        if (kind == TEXT) {
-          checkText(bytes, at, (int) value);
+        if (kind == CborHeads.TEXT) {
+          checkText(bytes, at, (int) size);
         }
-        at += (int) value;
+        at += (int) size;
       }
     }
   }
