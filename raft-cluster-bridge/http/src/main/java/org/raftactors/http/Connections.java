@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the number of a server's connections, and the memory of their unfinished requests and
- * unread replies. Vert.x has neither bound. Only the server's thread may use it.
+ * unread replies. Vert.x has neither bound. Jetty's limit stops accepting, so that idle connections
+ * would keep good callers out, whereas a new connection replaces an idle one here. Only the
+ * server's thread may use it.
  */
 final class Connections {
 

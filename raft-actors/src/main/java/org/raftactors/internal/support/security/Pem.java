@@ -26,6 +26,10 @@ import java.util.regex.Pattern;
 /**
  * Reads PEM files. Text around the blocks, and blocks of other kinds, are left out. {@link #unread}
  * tells if that may hide a certificate or a revocation list.
+ *
+ * <p>No library on the class path does this job. {@code CertificateFactory.generateCertificates}
+ * refuses a file that also has a key, and {@code pekko-pki} reads only keys for RSA. The JDK's own
+ * {@code PEMDecoder} is a preview in Java 25.
  */
 public final class Pem {
 
