@@ -43,9 +43,7 @@ class WalletServerTest {
 
   private HttpClient http = HttpClient.newHttpClient();
   private String scheme = "http";
-
-  /** A setting of release 0.7.0 does no harm. */
-  private Map<String, String> own = Map.of("rehearsal-time", "10s");
+  private Map<String, String> own = Map.of();
 
   private final List<Integer> ports = FreePorts.find(3);
 

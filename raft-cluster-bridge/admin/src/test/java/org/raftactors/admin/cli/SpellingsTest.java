@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Unusual command lines mean what they meant in release 0.2.0. A ~ is a carriage return. */
+/** Unusual command lines mean what their users intend, or are refused. A ~ is a carriage return. */
 class SpellingsTest {
 
   @ParameterizedTest
@@ -55,7 +55,6 @@ class SpellingsTest {
           recover plan --from a                | 2 |
           inspect a --payloads                 | 2 |
           standby                              | 2 |
-          # Release 0.2.0 refused the following spellings.
           --nodes=NODE split --key=-a=b        | 0 | /cluster/split?key=-a%3Db
           split --key=                         | 0 | /cluster/split?key=
           """)

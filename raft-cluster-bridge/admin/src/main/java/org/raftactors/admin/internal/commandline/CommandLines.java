@@ -221,7 +221,7 @@ public final class CommandLines {
   /**
    * Tells whether an option ignores the line end of a script from Windows. Every character of a key
    * counts, because the key without it may exist, too. But an optional {@code --key} only selects a
-   * partition, and released scripts rely on it to ignore a line end.
+   * partition, and neither reads nor changes that key.
    *
    * @param option has a value
    * @return false if a carriage return at the end belongs to the value
