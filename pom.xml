@@ -149,7 +149,8 @@
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <scala-maven-plugin.version>4.10.3</scala-maven-plugin.version>
+    <!-- Version 4.10.3 needs Zinc 1.13.1, which Maven could not resolve from Central. -->
+    <scala-maven-plugin.version>4.10.2</scala-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
   </properties>
 
