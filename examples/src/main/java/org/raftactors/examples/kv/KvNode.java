@@ -162,7 +162,7 @@ public final class KvNode {
   }
 
   private static Optional<String> why(CoordinatedShutdown.Reason reason) {
-    if (reason == CoordinatedShutdown.clusterDowningReason()) {
+    if (CoordinatedShutdown.clusterDowningReason().equals(reason)) {
       return Optional.of("this node was downed: it must be started again to take part");
     }
     return reason instanceof RaftNode.Refused || reason instanceof RaftNode.OtherCluster

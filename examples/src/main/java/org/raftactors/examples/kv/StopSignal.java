@@ -62,6 +62,7 @@ final class StopSignal {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // This is the equals of the proxy.
   private static Object call(Object proxy, Method method, Object[] arguments, Runnable action) {
     return switch (method.getName()) {
       case "equals" -> proxy == arguments[0];

@@ -66,7 +66,7 @@ class DiskMachineMistakesTest {
         rows.put(
             "marks",
             PlainCodecs.TEXT,
-            query(key, state) + (system == oddSystem && key.equals(ODD) ? "?" : "x"));
+            query(key, state) + (system.equals(oddSystem) && key.equals(ODD) ? "?" : "x"));
       }
       return "done";
     }

@@ -147,6 +147,7 @@ final class DiskWatch {
     return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
   private static String format(String format, Object... values) {
     return String.format(Locale.ROOT, format, values);
   }

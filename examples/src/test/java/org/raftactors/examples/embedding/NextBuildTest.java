@@ -16,7 +16,7 @@ import org.raftactors.state.Rows;
 /** Deploys builds in a unit test. The page src-docs/testing.md quotes this class. */
 class NextBuildTest {
 
-  private interface Renewal {
+  interface Renewal {
     String customer();
 
     long charge();

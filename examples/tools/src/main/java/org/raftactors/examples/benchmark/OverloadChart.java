@@ -102,6 +102,7 @@ final class OverloadChart {
     return MARGIN + (place + 0.5) / places * (WIDTH - 2 * MARGIN);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
   private void add(String format, Object... arguments) {
     svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }

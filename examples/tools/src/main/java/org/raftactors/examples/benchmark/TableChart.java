@@ -93,6 +93,7 @@ final class TableChart {
         x(log(row, "min")), x(log(row, "max")), y);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
   private void add(String format, Object... arguments) {
     svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }

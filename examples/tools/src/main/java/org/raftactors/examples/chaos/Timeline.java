@@ -53,6 +53,7 @@ final class Timeline {
     return LEFT + Math.min(1, (double) time / nanos) * WIDTH;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
   private void add(String format, Object... values) {
     svg.append(String.format(Locale.ROOT, format, values)).append('\n');
   }
