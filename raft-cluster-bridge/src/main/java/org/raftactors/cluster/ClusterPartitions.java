@@ -301,9 +301,7 @@ public final class ClusterPartitions {
   /**
    * Creates an empty partition that holds no range of keys. Requests reach it by its id.
    *
-   * <p>A cluster with named applications refuses a name with the reserved prefix, and a cluster
-   * without them only logs a warning. The partition always belongs to the main application,
-   * whatever its name is.
+   * <p>The partition belongs to the main application.
    *
    * @param name 1 to 255 characters; the prefix {@code raft-actors.app/} is reserved
    * @return the decision, with the id of the new partition or of the one that has the name already
@@ -320,7 +318,6 @@ public final class ClusterPartitions {
    * @return the decision
    */
   public CompletionStage<PartitionChange> create(String name, int factor) {
-    PartitionRequest.warnIfReserved(name);
     CompletionStage<?> polled =
         running().isPresent()
             ? reports.refresh()

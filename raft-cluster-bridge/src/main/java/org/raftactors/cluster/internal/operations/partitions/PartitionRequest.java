@@ -15,7 +15,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
 import org.raftactors.cluster.internal.map.placement.Planner;
-import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
@@ -24,9 +23,7 @@ import org.raftactors.cluster.internal.operations.moves.NodePlacement;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.runtime.state.NotChangedException;
-import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.slf4j.LoggerFactory;
 
 /**
  * One request on its way to the system partition: judged by the latest map, checked, and proposed.
@@ -34,9 +31,6 @@ import org.slf4j.LoggerFactory;
  * map, or at most a hold, and a higher replication factor for the survivor of a merge.
  */
 public final class PartitionRequest {
-
-  private static final ThrottledLog LOG =
-      new ThrottledLog(LoggerFactory.getLogger(PartitionRequest.class));
 
   private final ProcessEnvironment process;
   private final NodeState state;
@@ -66,16 +60,6 @@ public final class PartitionRequest {
     this.preflight = preflight;
     this.plans = plans;
     this.end = process.nanoTime() + within.toNanos();
-  }
-
-  /** Warns of a new name that only a cluster without named applications accepts. */
-  public static void warnIfReserved(String name) {
-    if (name.startsWith(ApplicationPart.PREFIX)) {
-      LOG.warn(
-          "a partition is to be created under a name that begins with {}, which is reserved: a"
-              + " cluster with named applications refuses such names",
-          ApplicationPart.PREFIX);
-    }
   }
 
   /** Runs it, once. */

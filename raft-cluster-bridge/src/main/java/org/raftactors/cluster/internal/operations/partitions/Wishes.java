@@ -176,11 +176,8 @@ public record Wishes(ClusterMap first) {
       String name, int factor, Function<ClusterMap, List<SystemCommand.NewReplica>> founders) {
     return map -> {
       MappedPartition there = PartitionViews.find(map, name).orElse(null);
-      if (name.startsWith(ApplicationPart.PREFIX)
-          && (there == null
-              ? !map.partitions().applications().isEmpty()
-              : there.part().isPresent())) {
-        // The data of release 0.2.0 may have such names, but has no named applications.
+      if (name.startsWith(ApplicationPart.PREFIX) && (there == null || there.part().isPresent())) {
+        // Stored data may have a partition of the main application with such a name.
         return refused(
             Reason.INVALID,
             "names that begin with %s belong to named applications: choose another name"

@@ -139,9 +139,15 @@ class NamedApplicationRulesTest {
   }
 
   @Test
-  void partitionOfAReleasedProgram_staysWithTheMainApplicationDespiteItsName() {
+  void storedPartition_staysWithTheMainApplicationDespiteItsName() {
     done(new SystemCommand.RaiseLevel(map.version(), 4));
-    done(((Wish.Propose) createPlain(TAKEN)).command());
+    assertThat(createPlain(TAKEN).toString()).contains("belong to named");
+    var plain =
+        ((SystemCommand.Create) ((Wish.Propose) createPlain("x")).command()).partitions().get(0);
+    done(
+        new SystemCommand.Create(
+            map.version(),
+            List.of(new SystemCommand.NewPartition(TAKEN, plain.replicas(), 0, false))));
     assertThat(map.partition(5).application()).isEmpty();
     assertThat(map.now().partitions().applications()).isEmpty();
     assertThat(creation().obstacle().orElseThrow()).contains("'" + TAKEN + "' already");
