@@ -339,8 +339,7 @@ final class KvClient {
     }
 
     int exitStatus() {
-      // Release 0.2.0 and older report a lost result with 504.
-      if ((status == 410 || status == 504) && text().contains("\"reason\":\"result-lost\"")) {
+      if (status == 410 && text().contains("\"reason\":\"result-lost\"")) {
         return RESULT_LOST;
       }
       return switch (status) {

@@ -155,9 +155,6 @@ class KvClientTest {
     String inDoubt = answering(504, "{\"error\":\"unknown\",\"reason\":\"timed-out\"}");
     assertThat(kv(List.of(inDoubt, node, node), "", "--id", "7", "add", "a", "1")).isEqualTo(5);
     assertThat(backend.ids).hasSize(2);
-
-    String released = answering(504, "{\"error\":\"unknown\",\"reason\":\"result-lost\"}");
-    assertThat(kv(List.of(released), "", "cas", "a", "1", "2")).isEqualTo(5);
   }
 
   @Test

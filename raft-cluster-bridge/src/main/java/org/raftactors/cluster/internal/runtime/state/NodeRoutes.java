@@ -15,14 +15,9 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.support.disk.DiskVerdict;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.support.monitoring.ThrottledLog;
-import org.slf4j.LoggerFactory;
 
 /** Replicas by the map that a node goes by. */
 public final class NodeRoutes implements Routes {
-
-  private static final ThrottledLog LOG =
-      new ThrottledLog(LoggerFactory.getLogger(NodeRoutes.class));
 
   private final NodeId self;
   private final NodeState state;
