@@ -70,9 +70,9 @@ public final class RemoteHost implements ClientHost, Routes {
     }
     String text =
         ("this client or stream would address the main application, but its codecs fit the named"
-                + " application '%s'. Pass the NamedApplication to RaftRemote.client or"
-                + " RaftRemote.streams, or use RaftRemote.mainClient or RaftRemote.mainStreams for the"
-                + " main application")
+             + " application '%s'. Pass the NamedApplication to RaftRemote.client or"
+             + " RaftRemote.streams, or use RaftRemote.mainClient or RaftRemote.mainStreams for the"
+             + " main application")
             .formatted(name);
     if (!logged.getAndSet(true)) {
       LOG.error("{}", text);
