@@ -64,6 +64,7 @@ class NodeOnModelledStoreTest {
     assertThat(((ReadResult.Answered<String>) read).result()).isEqualTo("kept");
     Path store = directory.resolve("n1");
     assertThat(stores.lastBatch(store).orElseThrow().contents().journals("")).isNotEmpty();
-    assertThat(NodeDirectory.entries(store)).isSubsetOf("CURRENT", "HIGH-WATER-MARK", "snapshots");
+    assertThat(NodeDirectory.entries(store))
+        .isSubsetOf("CURRENT", "HIGH-WATER-MARK", "LEVEL-8", "snapshots");
   }
 }

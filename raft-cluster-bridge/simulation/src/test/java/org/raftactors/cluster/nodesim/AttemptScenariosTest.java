@@ -29,7 +29,6 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
@@ -53,8 +52,7 @@ class AttemptScenariosTest {
 
   private static final RequestId ID = RequestId.forCommand("batch");
 
-  private final Map<String, Object> settings =
-      new HashMap<>(Map.of(StateDisk.SETTING, true, NodeConfiguration.NEWEST_LEVEL, true));
+  private final Map<String, Object> settings = new HashMap<>(Map.of(StateDisk.SETTING, true));
   private final Map<Machine, RaftClient<String, String, String>> clients = new HashMap<>();
   private final List<String> evaluated = new ArrayList<>();
   private final List<String> tried = new ArrayList<>();
@@ -162,7 +160,7 @@ class AttemptScenariosTest {
     start(3);
     lead("a", 1);
     String other = keysBeside("a", 1).get(0);
-    charge(other); // The cluster now has the level for calls, and the partition is awake.
+    charge(other); // The partition is now awake.
     cluster.world.runFor(Duration.ofMillis(200));
     cluster.site.network().add(Network.Fault.cut(Set.of("n1"), Set.of("n2", "n3")));
     cluster.site.network().add(Network.Fault.cut(Set.of("n2", "n3"), Set.of("n1")));

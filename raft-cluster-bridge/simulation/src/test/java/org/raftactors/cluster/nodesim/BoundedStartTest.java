@@ -20,7 +20,6 @@ import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.internal.actor.machine.StartProgress;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.internal.storage.Database;
 
 /** Counts what the start of a recording node reads, with the default intervals. */
@@ -72,7 +71,7 @@ class BoundedStartTest {
   }
 
   @Test
-  void checkpoint_stopsGrowingWithFailuresAndRetries_afterTheLevelIsRaised() {
+  void checkpoint_doesNotGrow_withFailuresAndRetries() {
     node.code =
         (context, key, verb, state) -> {
           if (verb.equals("fail")) {
@@ -80,12 +79,9 @@ class BoundedStartTest {
           }
         };
     node.propose("a", "add").resultOrThrow();
-    int listed = checkpointBytesAfterFailuresAndRetries();
-    assertThat(listed).isGreaterThan(2 * 20 * 16);
+    int bytes = checkpointBytesAfterFailuresAndRetries();
 
-    cluster.ask(node.machine, at -> at.cluster().raiseLevel(Feature.UNLISTED_FAILURES.level()));
-
-    assertThat(checkpointBytesAfterFailuresAndRetries()).isEqualTo(listed);
+    assertThat(checkpointBytesAfterFailuresAndRetries()).isEqualTo(bytes);
     assertThat(restart(Machine::stop).readBytes()).isLessThan(BOUND);
     assertThat(node.countOf("a")).isEqualTo(1);
   }

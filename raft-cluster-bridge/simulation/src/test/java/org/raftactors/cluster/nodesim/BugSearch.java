@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.faults.Outage;
+import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
@@ -28,7 +29,6 @@ import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
-import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.planted.Switches;
 import org.raftactors.planted.Switches.Played;
@@ -119,7 +119,8 @@ public final class BugSearch implements Callable<List<String>> {
 
   /** Outages make a run longer, and few bugs need them. */
   private static Schedule draw(long seed) {
-    return seed % 5 == 0 ? Outage.addTo(withoutOutages(seed)) : withoutOutages(seed);
+    Schedule drawn = LowLevel.addTo(withoutOutages(seed));
+    return seed % 5 == 0 ? Outage.addTo(drawn) : drawn;
   }
 
   /** The state is on disk only in the schedules with transfers or a changed apply. */
@@ -130,7 +131,7 @@ public final class BugSearch implements Callable<List<String>> {
     }
     Schedule onDisk = Recording.addTo(plain);
     if (Recording.isIn(onDisk.shape().settings())) {
-      return Levels.addTo(WithArchive.addTo(onDisk));
+      return WithArchive.addTo(onDisk);
     }
     boolean isChanged =
         onDisk.steps().stream().anyMatch(step -> step.action() == ApplicationFault.CHANGED_APPLY);

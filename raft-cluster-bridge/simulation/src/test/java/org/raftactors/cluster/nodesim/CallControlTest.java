@@ -298,22 +298,6 @@ class CallControlTest {
     assertThat(page.calls()).map(each -> each.call().id()).containsExactly(id);
   }
 
-  @Test
-  void cutOffNode_doesNotClaimThatNoCallIsPending_afterItHasMissedTheLevel() {
-    cluster = new CallingCluster(3, false);
-    Machine apart = cluster.nodes.node(3);
-    cluster.nodes.cutOff(apart);
-    cluster.nodes.ask(cluster.nodes.node(1), at -> at.cluster().raiseLevel(8));
-    cluster.send("charge", List.of("a"));
-
-    assertThatThrownBy(
-            () ->
-                cluster.nodes.ask(
-                    apart,
-                    at -> at.cluster().calls().cancelAll("charge", Duration.ZERO, "", false)))
-        .hasMessageContaining("lacks the present cluster map");
-  }
-
   /** Deletes the node's log of the system partition, which is replaced only after minutes. */
   private void restartWithoutTheMap(Machine node) {
     Site site = cluster.nodes.site;

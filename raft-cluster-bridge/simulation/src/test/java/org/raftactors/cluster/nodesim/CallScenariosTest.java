@@ -29,7 +29,6 @@ import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
@@ -99,7 +98,7 @@ class CallScenariosTest {
               this == RESTORE ? 1 : 3, 0, 1_000_000, Map.of("raft-actors.node.partitions", 2));
       return new Schedule(seed, OnDisk.of(shape), rounds, steps)
           .with(Map.of(Bank.SETTING, true, Recording.SETTING, true, WithCalls.SETTING, true))
-          .with(Map.of(NodeConfiguration.NEWEST_LEVEL, true, CallLoad.OUTAGE, this == FAULTS))
+          .with(Map.of(CallLoad.OUTAGE, this == FAULTS))
           .with(Map.of(CallLoad.FAILING_KEY, this == FAULTS))
           .with(Map.of(BadCustomers.SETTING, this == CUSTOMERS))
           .with(Map.of(CallOperator.SETTING, this == OPERATED))

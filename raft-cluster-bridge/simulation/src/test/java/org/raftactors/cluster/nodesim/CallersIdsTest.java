@@ -25,7 +25,6 @@ import org.raftactors.cluster.WebReply;
 import org.raftactors.cluster.WebRequest;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -61,8 +60,6 @@ class CallersIdsTest {
       new SteeredCluster(
           3,
           Map.of(
-              NodeConfiguration.NEWEST_LEVEL,
-              true,
               StateDisk.SETTING,
               true,
               "raft-actors.node.client.exactly-once.id-time-to-live",

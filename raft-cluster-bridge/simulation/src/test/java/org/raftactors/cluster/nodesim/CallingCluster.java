@@ -19,7 +19,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.internal.operations.calls.CallControl;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
@@ -69,12 +68,7 @@ final class CallingCluster implements AutoCloseable {
   private final Map<Machine, RaftClient<String, String, String>> clients = new HashMap<>();
 
   CallingCluster(int count) {
-    this(count, true);
-  }
-
-  CallingCluster(int count, boolean atNewestLevel) {
-    Map<String, Object> settings =
-        Map.of(StateDisk.SETTING, true, NodeConfiguration.NEWEST_LEVEL, atNewestLevel);
+    Map<String, Object> settings = Map.of(StateDisk.SETTING, true);
     nodes = new SteeredCluster(count, settings, false);
     nodes.site.machines().forEach(this::install);
     nodes.start();

@@ -26,7 +26,6 @@ import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
@@ -198,7 +197,6 @@ class ChangedReplaysTest {
 
   private void start(int nodes, Map<String, Object> more) {
     Map<String, Object> settings = new TreeMap<>(more);
-    settings.put(NodeConfiguration.NEWEST_LEVEL, true);
     settings.put(StateDisk.SETTING, true);
     settings.put(Application.SETTING, true);
     cluster = new SteeredCluster(nodes, settings, false).start();

@@ -24,13 +24,7 @@ class ClockLeapsTest {
 
   private static RecordingNode start(int nodes) {
     RecordingNode node =
-        new RecordingNode(
-            nodes,
-            Map.of(
-                "raft-actors.background-work.forget-pairs-after",
-                "100s",
-                "raft-actors.node.begin-at-newest-level",
-                true));
+        new RecordingNode(nodes, Map.of("raft-actors.background-work.forget-pairs-after", "100s"));
     node.code =
         (context, key, verb, state) -> {
           if (verb.equals("subscribe")) {

@@ -397,7 +397,7 @@ class FailoverTest {
 
   /** Lets something happen amid requests, and waits for all their outcomes. */
   private void underLoad(Runnable event) {
-    load(1); // The first request with an id raises the format level.
+    load(1);
     cluster.pass(3);
     load(10);
     slowestMillis = 0;

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,15 +38,7 @@ class ForgettingScenariosTest {
   private boolean refuses;
 
   private RecordingNode start(int nodes, String quiet) {
-    return start(nodes, quiet, true);
-  }
-
-  private RecordingNode start(int nodes, String quiet, boolean newest) {
-    var node =
-        new RecordingNode(
-            nodes,
-            Map.of(
-                Recording.FORGET_AFTER, quiet, "raft-actors.node.begin-at-newest-level", newest));
+    var node = new RecordingNode(nodes, Map.of(Recording.FORGET_AFTER, quiet));
     node.code =
         (context, key, verb, state) -> {
           if (verb.startsWith("send ")) {
@@ -75,18 +68,16 @@ class ForgettingScenariosTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"7, 0", "8, 1"})
-  void idlePairOfLastingKeys_isForgotten_fromLevelEightOn(int level, long pairs) {
-    try (var node = start(1, "1s", false)) {
-      node.cluster.ask(node.machine, at -> at.cluster().raiseLevel(level));
+  @Test
+  void idlePairOfLastingKeys_isForgotten() {
+    try (var node = start(1, "1s")) {
       node.propose("bank", "add").resultOrThrow();
 
       for (int turn = 1; turn <= 2; turn++) {
         node.propose("bank", "send stock add,bank" + turn + " look").resultOrThrow();
         node.cluster.pass(10);
         assertThat(node.countOf("stock")).isEqualTo(turn);
-        assertThat(forgotten(node)).isEqualTo(turn * (1 + pairs));
+        assertThat(forgotten(node)).isEqualTo(2L * turn);
       }
     }
   }
@@ -258,11 +249,16 @@ class ForgettingScenariosTest {
   @Test
   @Tag("long")
   void lastPair_isForgotten_whenEachLeadershipIsShorterThanAPass() {
-    try (var node = start(3, "5s", false)) {
-      node.cluster.ask(node.machine, at -> at.cluster().raiseLevel(7));
+    try (var node = start(3, "5s")) {
       node.propose("bank", "add").resultOrThrow();
-      // Only the last target gets no row.
-      node.propose("bank", "send " + String.join(" add,", TARGETS) + " look").resultOrThrow();
+      // All pairs but the last one stall at their second message, so their marks stay.
+      refuses = true;
+      String letters =
+          TARGETS.stream().map(key -> key + " look").collect(Collectors.joining(","))
+              + TARGETS.subList(0, TARGETS.size() - 1).stream()
+                  .map(key -> "," + key + " add")
+                  .collect(Collectors.joining());
+      node.propose("bank", "send " + letters).resultOrThrow();
       StepBound.lowerAll(
           bound ->
               bound.name().equals("marks in a page of a sweep") ? bound.least() : bound.usual());

@@ -214,7 +214,7 @@ class HinderedMembersTest {
               Set.of(fifth.nodeId()),
               Set.of(Network.Port.values()),
               0,
-              Duration.ofMillis(200).toNanos());
+              Duration.ofMillis(400).toNanos());
       cluster.site.network().add(delay);
       await(cluster, () -> isToVoteInTheSystemPartition(cluster, fifth));
       fault.accept(fifth);
@@ -236,7 +236,9 @@ class HinderedMembersTest {
   /** The founder needs the joiner's answer for its start, and the joiner needs the founder's. */
   @Test
   void founderAndJoiner_bothStart_whenTheJoinerHasMissedItsAdmission() {
-    try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
+    // With rarer hellos, the killed joiner counts as present until it has been given a replica.
+    Map<String, Object> settings = Map.of("raft-actors.node.hello-interval", "1s");
+    try (SteeredCluster cluster = new SteeredCluster(1, settings).start()) {
       Machine founder = cluster.node(1);
       Machine joiner = NodeCall.join(cluster.site, null);
       NodeId id = new NodeId(joiner.nodeId());

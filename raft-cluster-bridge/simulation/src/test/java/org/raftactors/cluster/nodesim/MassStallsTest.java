@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.runtime.post.StalledPairPage;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 
 /** A scheduled command fails in thousands of keys of a whole node, until its code is fixed. */
 @Tag("long")
@@ -24,8 +23,7 @@ class MassStallsTest {
   /** A count of a third of so many pairs takes several steps. */
   private static final int KEYS = 3_600;
 
-  private final RecordingNode node =
-      new RecordingNode(1, Map.of(NodeConfiguration.NEWEST_LEVEL, true));
+  private final RecordingNode node = new RecordingNode(1, Map.of());
   private int failures;
   private int arrivals;
   private boolean isFixed;

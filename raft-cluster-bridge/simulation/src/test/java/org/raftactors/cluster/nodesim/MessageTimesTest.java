@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 
 /** A key of p1, which n1 leads, sends messages to a key of p2, which n2 leads. */
 @Tag("long")
@@ -20,8 +19,7 @@ class MessageTimesTest {
 
   private static final Duration DAY = Duration.ofDays(1);
 
-  private final RecordingNode node =
-      new RecordingNode(3, Map.of(NodeConfiguration.NEWEST_LEVEL, true));
+  private final RecordingNode node = new RecordingNode(3, Map.of());
   private final SteeredCluster cluster = node.cluster;
   private final String payer = keyOf(1);
   private final String payee = keyOf(2);

@@ -24,12 +24,11 @@ import org.raftactors.cluster.nodesim.clients.Waits;
 import org.raftactors.cluster.nodesim.faults.ClockLeap;
 import org.raftactors.cluster.nodesim.faults.FalseAlarm;
 import org.raftactors.cluster.nodesim.faults.Outage;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
-import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 
@@ -71,13 +70,13 @@ class NodeSimulationTest {
   @Tag("long")
   @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
   void schedulesWithAnArchive_breakNoPromise() throws IOException {
-    assertThat(run(105, 3, WithArchive::of))
+    assertThat(run(106, 3, WithArchive::of))
         .containsKeys("archive: point restored", "archive: segment deleted");
   }
 
   @Test
   @DisabledIfSystemProperty(named = "nodes.state", matches = ".*")
-  void mostSchedules_recordAndBeginAtTheNewestLevel() {
+  void mostSchedules_recordAndSomeBeginBelowTheBaseLevel() {
     var settings =
         LongStream.range(0, 1_000)
             .mapToObj(seed -> draw(seed, NodeSimulationTest::withDrawnFeatures))
@@ -85,16 +84,8 @@ class NodeSimulationTest {
             .toList();
 
     assertThat(settings.stream().filter(Recording::isIn).count()).isGreaterThan(500);
-    assertThat(
-            settings.stream()
-                .filter(each -> each.containsKey(NodeConfiguration.NEWEST_LEVEL))
-                .count())
-        .isGreaterThan(500);
-    assertThat(settings)
-        .filteredOn(
-            each -> WithCalls.isIn(each) && each.containsKey(NodeConfiguration.NEWEST_LEVEL))
-        .as("the schedules that can make calls from the start")
-        .hasSizeGreaterThan(250);
+    assertThat(settings).filteredOn(WithCalls::isIn).hasSizeGreaterThan(250);
+    assertThat(settings).filteredOn(LowLevel::isIn).hasSizeGreaterThan(150);
   }
 
   /** Plays consecutive seeds. Each failure names the command that repeats it. */
@@ -142,7 +133,7 @@ class NodeSimulationTest {
 
   private static Schedule draw(long seed, UnaryOperator<Schedule> features) {
     Schedule drawn = features.apply(Recording.addTo(Run.draw(seed)));
-    return ClockLeap.addTo(Outage.addTo(Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)))));
+    return ClockLeap.addTo(Outage.addTo(LowLevel.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)))));
   }
 
   private static Schedule chosenSteps(Schedule schedule) {

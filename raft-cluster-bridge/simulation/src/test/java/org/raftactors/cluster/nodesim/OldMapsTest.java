@@ -1,7 +1,6 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -23,11 +22,10 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
-import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.internal.commands.backup.BackupFile;
 
-/** The requests of an operator meet a node whose own map lacks a partition or a level. */
+/** The requests of an operator meet a node whose own map lacks a partition. */
 @Tag("long")
 class OldMapsTest {
 
@@ -57,18 +55,6 @@ class OldMapsTest {
   }
 
   @Test
-  void cutOffNode_doesNotClaimThatNoPairIsStalled_afterItHasMissedTheLevel() {
-    cluster.cutOff(cluster.node(3));
-    order(Order.Kind.DEPOSIT, "deposit", "-");
-    order(Order.Kind.PAY, Order.REFUSED, Bank.ACCOUNTS.get(2));
-    cluster.pass(8);
-    assertThat(cluster.ask(cluster.node(2), at -> at.cluster().stalledPairs()).size()).isOne();
-
-    assertThatThrownBy(() -> cluster.ask(cluster.node(3), at -> at.cluster().auditPairs()))
-        .hasMessageContaining("lacks the present cluster map");
-  }
-
-  @Test
   void backup_getsAPartition_whenItsOnlyNodeHasABorrowedMap(@TempDir Path scratch)
       throws IOException {
     Machine holder = createAlone();
@@ -93,13 +79,6 @@ class OldMapsTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private void order(Order.Kind kind, String id, String to) {
-    String from = Bank.ACCOUNTS.get(1);
-    String order = new Order(from, kind, id, 1, to).toString();
-    NodeProcess at = cluster.node(2).process();
-    cluster.ask(cluster.node(2), node -> at.client(from).propose(from, order)).resultOrThrow();
   }
 
   /** Creates a partition with one replica, and returns the node of that replica. */

@@ -15,7 +15,6 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 
 /** The monotonic clock of a paused process goes on, and its sockets keep what arrives. */
@@ -26,7 +25,7 @@ class PausedNodesTest {
 
   /** Each partition has its own race between its timer and its requests. */
   private static final Map<String, Object> SETTINGS =
-      Map.of(LIFE, "1m", "raft-actors.node.partitions", 8, NodeConfiguration.NEWEST_LEVEL, true);
+      Map.of(LIFE, "1m", "raft-actors.node.partitions", 8);
 
   private static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 

@@ -21,7 +21,6 @@ import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.clients.Payments;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.money.Agenda;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
@@ -52,14 +51,7 @@ class RecordingSchedulesTest {
               0,
               1_000_000,
               Map.of(
-                  "raft-actors.node.partitions",
-                  2,
-                  Bank.SETTING,
-                  true,
-                  Recording.SETTING,
-                  true,
-                  NodeConfiguration.NEWEST_LEVEL,
-                  true)));
+                  "raft-actors.node.partitions", 2, Bank.SETTING, true, Recording.SETTING, true)));
 
   @ParameterizedTest
   @CsvSource({"SLOW, MESSAGE", "HANGING, SCHEDULED_COMMAND", "THROWING_LATE, REQUEST_WITH_ID"})

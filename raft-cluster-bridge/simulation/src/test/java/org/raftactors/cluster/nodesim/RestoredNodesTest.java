@@ -14,6 +14,7 @@ import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.nodesim.judges.Quorums;
+import org.raftactors.cluster.nodesim.levels.OldHeader;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
@@ -22,7 +23,6 @@ import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
-import org.raftactors.internal.support.format.Feature;
 
 /** The first map of a restored cluster has no addresses, and gives each node the same level. */
 @Tag("long")
@@ -101,12 +101,13 @@ class RestoredNodesTest {
   @Test
   void restoreThatSwitchesToRecording_takesWrites_withoutANodeThatIsLostAtOnce()
       throws IOException {
-    byte[] backup = SampleBackups.backup(true, Map.of(StateDisk.SETTING, true));
+    byte[] backup =
+        OldHeader.withLevel(SampleBackups.backup(true, Map.of(StateDisk.SETTING, true)), 5);
     try (World world = new World(1)) {
       Site site = restored(world, backup, Map.of(StateDisk.SETTING, true, Recording.SETTING, true));
       site.machines().get(2).retire();
       assertThat(site.machines().get(0).process().state().map().nodes().get(2).level())
-          .isBetween(1, Feature.RECORDING.level() - 1);
+          .isEqualTo(5);
       for (Machine each : site.machines().subList(0, 2)) {
         each.kill();
         each.start();

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.nodesim.levels.OldHeader;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 
 /** Each cluster that begins with old state holds its calls until its own operator resumes them. */
 @Tag("long")
@@ -19,8 +19,7 @@ class ResumeCallsTest {
 
   @Test
   void calls_areHeldAgain_afterEachRestoreAndRecovery() throws IOException {
-    Map<String, Object> settings = Map.of(NodeConfiguration.NEWEST_LEVEL, true);
-    try (var cluster = new ApplicationCluster(2, settings).start()) {
+    try (var cluster = new ApplicationCluster(2, Map.of()).start()) {
       assertThat(holds(cluster)).containsExactly(false, false);
       for (int restore = 0; restore < 2; restore++) {
         cluster.write(cluster.any(), List.of("k0"), "a" + restore);
@@ -36,12 +35,11 @@ class ResumeCallsTest {
 
   @Test
   void nodeThatJoinsAfterARestoreOrARecovery_holdsItsCallsToo() throws IOException {
-    Map<String, Object> settings = Map.of(NodeConfiguration.NEWEST_LEVEL, true);
-    try (var cluster = new ApplicationCluster(1, settings).start()) {
+    try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
       ApplicationScenariosTest.replaceByRestored(cluster, cluster.backup(), 1);
       assertThat(holds(join(cluster.start()))).containsExactly(true, true);
     }
-    try (var cluster = new ApplicationCluster(2, settings).start()) {
+    try (var cluster = new ApplicationCluster(2, Map.of()).start()) {
       ApplicationScenariosTest.recover(cluster, cluster.node(1));
       assertThat(holds(join(cluster.start()))).containsExactly(true, true);
       assertHeldUntilResumed(cluster);
@@ -70,23 +68,16 @@ class ResumeCallsTest {
   }
 
   @Test
-  void upgradedCluster_needsNoCommand_untilItsOldBackupIsRestored() throws IOException {
+  void calls_areHeld_afterTheRestoreOfABackupOfALowerLevel() throws IOException {
     try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
-      byte[] old = cluster.backup();
+      byte[] old = OldHeader.withLevel(cluster.backup(), 7);
       assertThat(resume(cluster)).isEqualTo(ACCEPTED);
-      assertThat(cluster.any().node().cluster().level()).isLessThan(8);
-      assertThat(raise(cluster)).isEqualTo(ACCEPTED);
       assertThat(holds(cluster)).containsExactly(false);
 
       ApplicationScenariosTest.replaceByRestored(cluster, old, 1);
-      cluster.start().pass(10);
 
-      assertHeldUntilResumed(cluster);
-      assertThat(cluster.any().node().cluster().level()).isLessThan(8);
-
+      assertHeldUntilResumed(cluster.start());
       // Release 0.8.0 knows only this note of a resumption.
-      assertThat(raise(cluster)).isEqualTo(ACCEPTED);
-      assertThat(resume(cluster)).isEqualTo(ACCEPTED);
       var state = cluster.any().state();
       assertThat(state.map().hasResumedCalls(state.clusterId())).isTrue();
     }
@@ -105,10 +96,6 @@ class ResumeCallsTest {
   private static void restart(ApplicationCluster cluster) {
     cluster.site.machines().forEach(Machine::kill);
     cluster.start();
-  }
-
-  private static ClusterChange raise(ApplicationCluster cluster) {
-    return cluster.ask(node -> node.cluster().raiseLevel(8));
   }
 
   private static ClusterChange resume(ApplicationCluster cluster) {

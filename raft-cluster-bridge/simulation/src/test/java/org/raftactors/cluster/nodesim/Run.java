@@ -35,7 +35,9 @@ import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.judges.Promptness;
+import org.raftactors.cluster.nodesim.judges.Raises;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
+import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.losses.AddressFault;
 import org.raftactors.cluster.nodesim.losses.Aftermath;
 import org.raftactors.cluster.nodesim.losses.Clusters;
@@ -195,11 +197,7 @@ final class Run {
     if (Recording.isIn(schedule.shape().settings())) {
       world.count("recording: schedules");
     }
-    site.addFounders();
-    site.machines().forEach(Machine::start);
-    if (!schedule.hitsTheFounding()) {
-      awaitStarts();
-    }
+    startFounders();
     Storm storm = new Storm(site, schedule);
     Losses losses = new Losses(site, storm);
     ClusterTexts texts = new ClusterTexts(site);
@@ -209,6 +207,7 @@ final class Run {
       storm.rage(round);
       texts.load(false);
       clusters.load(false);
+      Raises.demand(site);
       progress.demandTimers(clusters.clients()::keysWithTimers);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
@@ -229,6 +228,7 @@ final class Run {
       judgeProgressAnew();
     }
     awaitStarts();
+    Raises.demand(site);
     progress.demand();
     new Plans(site).demandTheirEnd();
     endureOutages();
@@ -247,6 +247,18 @@ final class Run {
       Tour.make(site, clusters.current().chronicle());
     }
     world.runFor(Duration.ZERO);
+  }
+
+  private void startFounders() {
+    site.addFounders();
+    if (LowLevel.isIn(schedule.shape().settings())) {
+      LowLevel.begin(site);
+      return;
+    }
+    site.machines().forEach(Machine::start);
+    if (!schedule.hitsTheFounding()) {
+      awaitStarts();
+    }
   }
 
   private void endureOutages() {

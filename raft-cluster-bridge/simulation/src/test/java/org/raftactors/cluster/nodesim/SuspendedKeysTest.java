@@ -22,7 +22,6 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.internal.rows.SlowReads;
 import org.raftactors.testkit.internal.actors.SlicedTask;
@@ -40,7 +39,6 @@ class SuspendedKeysTest {
   private int runs;
 
   private void start(int nodes, String timeout, Consumer<DiskState> slow) {
-    settings.putIfAbsent(NodeConfiguration.NEWEST_LEVEL, true);
     settings.put("raft-actors.recording.command-timeout", timeout);
     node = new RecordingNode(nodes, settings);
     node.code =
@@ -315,19 +313,6 @@ class SuspendedKeysTest {
   }
 
   @Test
-  void slowMessage_onlyFails_whenTheLevelIsTooLow() {
-    settings.put(NodeConfiguration.NEWEST_LEVEL, false);
-    start(3, "auto", state -> work(12, SuspendedKeysTest::heedInterrupt));
-    node.propose("bank", "pay").resultOrThrow();
-    node.cluster.pass(40);
-
-    assertThat(node.cluster.findings("messages-stalled")).hasSize(1);
-    assertThat(outcome("shop", "other")).isEqualTo("done");
-    assertThat(resume("shop", 0)).isFalse();
-    assertThat(node.machine.process().state().map().level()).isEqualTo(6);
-  }
-
-  @Test
   void messageThatThrowsLate_stallsItsPair_whenItsRelayHasStoppedWaiting() {
     start(
         1,
@@ -345,11 +330,10 @@ class SuspendedKeysTest {
 
   @Test
   void abortedCommand_hasNoEffect_whenItReturnsNormally() {
-    settings.put(NodeConfiguration.NEWEST_LEVEL, false);
     start(1, "1s", state -> {});
     node.code = (context, key, verb, state) -> pause(Duration.ofMillis(1_500));
 
-    assertThat(outcome("shop", "wait")).isEqualTo("command-failed");
+    assertThat(outcome("shop", "wait")).isEqualTo("key-suspended");
   }
 
   @ParameterizedTest

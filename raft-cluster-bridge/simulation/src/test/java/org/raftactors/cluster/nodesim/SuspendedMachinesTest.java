@@ -28,8 +28,7 @@ class SuspendedMachinesTest {
   private final Map<String, Instant> ends = new HashMap<>();
 
   private RecordingNode start(int nodes) {
-    RecordingNode node =
-        new RecordingNode(nodes, Map.of("raft-actors.node.begin-at-newest-level", true));
+    RecordingNode node = new RecordingNode(nodes, Map.of());
     node.code =
         (context, key, verb, state) -> {
           if (verb.startsWith("hold")) {

@@ -20,8 +20,6 @@ class SweepScenariosTest {
             Map.of(
                 "raft-actors.background-work.forget-pairs-after",
                 quiet,
-                "raft-actors.node.begin-at-newest-level",
-                true,
                 "raft-actors.sleep.after",
                 "2s"));
     node.code =

@@ -24,7 +24,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
@@ -94,7 +93,7 @@ final class WaitingCluster implements AutoCloseable {
   }
 
   WaitingCluster(int size, Map<String, Object> settings) {
-    Map<String, Object> all = new TreeMap<>(Map.of(NodeConfiguration.NEWEST_LEVEL, true));
+    Map<String, Object> all = new TreeMap<>();
     all.put(StateDisk.SETTING, true);
     all.putAll(settings);
     nodes = new SteeredCluster(size, all, false);

@@ -28,7 +28,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.Monitor;
@@ -101,8 +100,7 @@ class WaitingCommandsTest {
   private static final Billing<Renamed> RENAMED = new Billing<>(Renamed.class, Renamed::new);
   private static final Billing<Mended> MENDED = new Billing<>(Mended.class, Mended::new);
 
-  private final Map<String, Object> settings =
-      new HashMap<>(Map.of(StateDisk.SETTING, true, NodeConfiguration.NEWEST_LEVEL, true));
+  private final Map<String, Object> settings = new HashMap<>(Map.of(StateDisk.SETTING, true));
   private final Map<Machine, Service<?>> services = new HashMap<>();
   private SteeredCluster cluster;
 

@@ -31,7 +31,6 @@ import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.clients.Waits;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -89,15 +88,7 @@ class WaitingReadsTest {
   @Tag("nodes")
   void waiters_areAnswered_afterAStorm() {
     Map<String, Object> settings =
-        Map.of(
-            "raft-actors.node.partitions",
-            2,
-            Bank.SETTING,
-            true,
-            Recording.SETTING,
-            true,
-            NodeConfiguration.NEWEST_LEVEL,
-            true);
+        Map.of("raft-actors.node.partitions", 2, Bank.SETTING, true, Recording.SETTING, true);
     Shape shape = OnDisk.of(new Shape(3, 0, 1_000_000, settings));
     Map<String, Long> counters = Map.of();
     for (int seed = 1; seed <= 10 && !counters.containsKey(Waits.DEMANDED); seed++) {
@@ -261,26 +252,6 @@ class WaitingReadsTest {
                   .mapToLong(it -> it.count())
                   .sum())
           .isBetween(2L, 5L);
-    }
-  }
-
-  @Test
-  void client_pollsWithGrowingPauses_untilTheLevelIsRaised() {
-    try (var cluster = new WaitingCluster(Map.of(NodeConfiguration.NEWEST_LEVEL, false))) {
-      cluster.awaitPayments(cluster.on(1), 2);
-      cluster.readsAfter(5);
-      assertThat(cluster.readsAfter(30)).isBetween(2 * 30, 2 * 60);
-      cluster.pay(2, 1);
-      cluster.readsAfter(2);
-      assertThat(cluster.answered()).isOne();
-
-      cluster.nodes.ask(cluster.nodes.node(1), at -> at.cluster().raiseLevel(8));
-      cluster.readsAfter(5);
-
-      assertThat(cluster.readsAfter(30)).isZero();
-      cluster.pay(2, 2);
-      assertThat(cluster.readsAfter(1)).isOne();
-      assertThat(cluster.answered()).isEqualTo(2);
     }
   }
 

@@ -34,7 +34,6 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.DiskState;
 
@@ -93,8 +92,6 @@ final class ForgettingRun implements Carrier {
   private final List<Proposal> proposals = new ArrayList<>();
   private final List<Backup> backups = new ArrayList<>();
   private final List<Leader> leaders = new ArrayList<>();
-  private final long levelRisesAt;
-  private final long levelEightAt;
   private final int clockSpread;
   private long cluster = 1;
   private long restoredAt;
@@ -109,8 +106,6 @@ final class ForgettingRun implements Carrier {
   ForgettingRun(long seed, Mode mode) {
     this.random = new SplittableRandom(seed);
     this.mode = mode;
-    levelRisesAt = random.nextLong(4 * QUIET);
-    levelEightAt = seed % 3 == 0 ? Long.MAX_VALUE : levelRisesAt + 2 * QUIET;
     clockSpread = pick(List.of(2, 6, 60));
     for (int left = mode == Mode.CROWD ? 10 : random.nextInt(2, 5); left > 0; left--) {
       PairHistory history = new PairHistory(pick(NAMES), pick(NAMES));
@@ -162,8 +157,7 @@ final class ForgettingRun implements Carrier {
         leaders.set(leaders.indexOf(sender), new Leader(sender.replica, sender.range));
       }
       case 8 -> {
-        Kind hold = now < levelEightAt ? Kind.HOLD : Kind.HOLD_FORGOTTEN;
-        take(new Proposal(pair.from(), new Packet(hold, List.of(pair))));
+        take(new Proposal(pair.from(), new Packet(Kind.HOLD_FORGOTTEN, List.of(pair))));
       }
       case 9 -> history.refuses = true;
       case 10, 11, 12, 13 -> history.refuses = false;
@@ -204,11 +198,6 @@ final class ForgettingRun implements Carrier {
     boolean fits = next.follows(mark) || next.isTooOldFor(mark);
     check(fits || history.damaged, "the audit reports a sound pair");
     check(!fits || !history.damaged || mode.isFar(), "the audit misses a loss");
-    check(mark.isLive() || mark.number() == 0 || !lasts(history), "a lasting pair is retired");
-  }
-
-  private boolean lasts(PairHistory history) {
-    return now < levelEightAt && WITH_ROWS.containsAll(history.pair.pair());
   }
 
   private void comeToRest() {
@@ -224,13 +213,11 @@ final class ForgettingRun implements Carrier {
       if (!even && ask(Kind.NEXT, mark).isTooOldFor(mark)) {
         check(ask(Kind.STALLS, mark).number() == 1, "no operator learns of an old letter");
         check(
-            restoredAt < levelEightAt || ask(Kind.NEXT, mark).sentAt() < restoredAt,
+            ask(Kind.NEXT, mark).sentAt() < restoredAt,
             "a letter from after the restore is doubted");
       } else if (!history.damaged) {
         check(history.received.equals(history.sent), "a letter never arrives");
-        check(
-            lasts(history) || mark.number() + ask(Kind.LAST_SENT, mark).number() == 0,
-            "a mark is left");
+        check(mark.number() + ask(Kind.LAST_SENT, mark).number() == 0, "a mark is left");
       }
     }
   }
@@ -314,7 +301,6 @@ final class ForgettingRun implements Carrier {
   private int take(Proposal proposal) {
     Leader owner = ownerOf(proposal.key);
     Packet packet = proposal.packet;
-    check(now >= levelEightAt || !resetsSeveralPairs(packet), "release 0.6.0 cannot read a reset");
     int verdict =
         Post.take(
             owner.replica.post(),
@@ -381,10 +367,6 @@ final class ForgettingRun implements Carrier {
   public CompletionStage<Integer> propose(String key, Body body) {
     Proposal proposal = new Proposal(key, overTheWire(Objects.requireNonNull(body.packet())));
     if (proposal.packet.kind().forgets()) {
-      check(now >= levelRisesAt, "release 0.5.0 cannot read a packet");
-      check(
-          now >= levelEightAt || proposal.packet.letters().stream().allMatch(this::isMark),
-          "release 0.6.0 cannot read a packet");
       for (Letter mark : proposal.packet.letters()) {
         long age = now - Math.max(mark.sentAt(), mark.since());
         check(!isMark(mark) || mode.isWild() || age >= QUIET, "a step comes before the quiet time");
@@ -507,11 +489,6 @@ final class ForgettingRun implements Carrier {
     @Override
     public long nanos() {
       return Duration.ofMillis(now).toNanos();
-    }
-
-    @Override
-    public boolean allows(Feature feature) {
-      return now >= (feature.isIn(7) ? levelRisesAt : levelEightAt);
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.operations.archive.ArchiveWatch;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.clients.Clients;
@@ -23,7 +22,6 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.internal.support.format.Feature;
 
 /** The log archive of a run, and what its judges demand in the calms and at the end. */
 public final class Archives {
@@ -186,16 +184,14 @@ public final class Archives {
     if (!site.serving().contains(machine)) {
       return false;
     }
-    // backups.md: a split or merge stops the points, and the format level waits for all nodes.
-    ClusterMap map = machine.process().state().map();
+    // backups.md: a split or merge stops the points.
     return !site.marks(machine).contains(Site.Mark.BAD_DISK)
         && machine.room().isEnoughForTheStore()
         && machine.room().isEnoughForSnapshots()
         && running.stream().allMatch(other -> site.network().isSound(machine.name(), other.name()))
         && machine.process().partitions().stream()
             .flatMap(each -> each.plan().stream())
-            .allMatch(plan -> plan.kind() == PartitionPlan.Kind.MOVE)
-        && (map.allows(Feature.LOG_ARCHIVE) || running.containsAll(site.machines()));
+            .allMatch(plan -> plan.kind() == PartitionPlan.Kind.MOVE);
   }
 
   /** While the points flow, only a gap may be reported, and only if something is really lost. */

@@ -12,7 +12,6 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.UnknownReason;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.StaleReads;
@@ -105,7 +104,7 @@ final class Calls {
         .handle(
             (result, failure) -> {
               Throwable cause = causeOf(failure);
-              if (cause != null && !isDocumented(cause)) {
+              if (cause != null) {
                 world.fail("answers", what + " through " + at.process() + " failed with " + cause);
               }
               Object answer = cause == null ? result : cause;
@@ -153,9 +152,5 @@ final class Calls {
 
   static @Nullable Throwable causeOf(@Nullable Throwable failure) {
     return failure instanceof CompletionException ? failure.getCause() : failure;
-  }
-
-  private static boolean isDocumented(Throwable failure) {
-    return failure instanceof UpgradeRequiredException;
   }
 }

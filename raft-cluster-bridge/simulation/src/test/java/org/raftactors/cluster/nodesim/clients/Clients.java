@@ -46,9 +46,6 @@ import org.raftactors.testkit.linearizability.History;
 /** The applications' requests through the real clients, recorded for the judges. */
 public final class Clients {
 
-  /** Counts the requests with an id, which include the calls that set a timer. */
-  public static final String WITH_ID = "request with an id";
-
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 
   private static final List<ReadLevel> STALE =
@@ -95,7 +92,7 @@ public final class Clients {
     this.linearizability = linearizability;
     this.random = calls.random;
     this.keys = keys(site);
-    this.hosted = random.nextInt(3) > 0; // Other clusters stay at the first format level.
+    this.hosted = random.nextInt(3) > 0;
     this.strays = site.shape().settings().containsKey(OnDisk.REFUSALS);
     this.copy = new ProjectedCopy(calls);
     this.tickets = new Tickets(calls);
@@ -354,7 +351,6 @@ public final class Clients {
 
   /** Sends one request twice, the second time later and through any node. */
   private void writeWithId(Caller at, String key, String entry) {
-    calls.world.count(WITH_ID);
     Attempts attempts = new Attempts(calls, key, entry);
     Consumer<Caller> send =
         node ->

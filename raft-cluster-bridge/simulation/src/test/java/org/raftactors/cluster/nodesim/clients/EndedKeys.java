@@ -6,11 +6,10 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.money.Order;
-import org.raftactors.internal.support.format.Feature;
 
 /**
- * Judges that the short-lived accounts leave no marks of their pairs once they are closed. From
- * format level 8 on, no idle pair may leave a mark.
+ * Judges that the short-lived accounts leave no marks of their pairs once they are closed. No idle
+ * pair of the other accounts may leave a mark either.
  */
 public final class EndedKeys {
 
@@ -38,10 +37,9 @@ public final class EndedKeys {
     List<String> left = List.of();
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       NodeProcess at = calls.anyNode();
-      if (at == null || !Feature.FORGOTTEN_PAIRS.isIn(at.node().cluster().level())) {
+      if (at == null) {
         return;
       }
-      boolean lasting = Feature.IDLE_PAIRS.isIn(at.node().cluster().level());
       for (String account : Bank.SHORT_LIVED) {
         calls.watch(
             payments.send(at, new Order(account, Order.Kind.CLOSE, payments.newId(), 0, "-")));
@@ -49,11 +47,11 @@ public final class EndedKeys {
       calls.world.runFor(quiet.multipliedBy(5).plusSeconds(5L * attempt));
       Books books = backups.demandOne().books();
       // A clock that was ahead has left times that have yet to come.
-      left = books.pairsUpTo(at.process().currentTimeMillis(), lasting);
+      left = books.pairsUpTo(at.process().currentTimeMillis());
       if (left.isEmpty()) {
-        boolean areGone = books.pairsUpTo(Long.MAX_VALUE, lasting).isEmpty();
+        boolean areGone = books.pairsUpTo(Long.MAX_VALUE).isEmpty();
         calls.world.count(areGone ? GONE : "excused: marks have the time of a wrong clock");
-        if (areGone && lasting) {
+        if (areGone) {
           calls.world.count(ALL_GONE);
         }
         return;

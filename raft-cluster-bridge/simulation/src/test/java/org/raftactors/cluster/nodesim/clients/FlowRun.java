@@ -15,7 +15,6 @@ import org.raftactors.cluster.ProposalFailedException;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftFlow;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.clients.FlowQueue.Element;
 import org.raftactors.cluster.nodesim.machine.Caller;
 
@@ -57,9 +56,6 @@ final class FlowRun {
 
   /** Starts the stream, in a task of its process. */
   void start(RaftClient<String, String, String> client) {
-    if (hasIds) {
-      calls.world.count("flow: begins with ids"); // It raises the level even without an outcome.
-    }
     RaftFlow<String, String> flow =
         RaftFlow.of(client).withMaxInFlight(plan.maxInFlight).withDeadline(plan.deadline);
     var proposing =
@@ -122,9 +118,7 @@ final class FlowRun {
       judge(failed.outcome());
     } else if (thrown == null && emitted < Math.min(plan.outcomes, elements.size())) {
       fail("completes without all its outcomes");
-    } else if (thrown != null
-        && !at.isStopping()
-        && !(thrown instanceof UpgradeRequiredException)) {
+    } else if (thrown != null && !at.isStopping()) {
       fail("fails with " + thrown);
     }
   }

@@ -9,12 +9,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.ProposalResult;
-import org.raftactors.RejectCause;
-import org.raftactors.cluster.ProposalFailedException;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
@@ -139,7 +135,7 @@ public final class Flows {
       if (run.hasSucceeded()) {
         calls.world.count("flow: serves in a calm");
         return;
-      } else if (hasExcuses && (lacksTheLevel() || !writesAllKeys(at))) {
+      } else if (hasExcuses && !writesAllKeys(at)) {
         calls.world.count("excused: a flow needs a partition that does not serve");
         return;
       }
@@ -153,14 +149,6 @@ public final class Flows {
       calls.world.fail(FlowRun.JUDGE, run + " neither goes on nor fails in a calm");
       calls.world.runFor(Duration.ZERO);
     }
-  }
-
-  /** upgrading.md: a format level is raised only when all nodes have been heard. */
-  private boolean lacksTheLevel() {
-    return run.failure() instanceof UpgradeRequiredException
-        || (run.failure() instanceof ProposalFailedException failed
-            && failed.outcome() instanceof ProposalResult.Rejected<?> rejected
-            && rejected.cause().equals(RejectCause.LEVEL_NOT_RAISED));
   }
 
   private boolean writesAllKeys(Caller at) {

@@ -16,7 +16,6 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.money.Order;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Judges that a bad command harms only its own key. The command gets some time to hold up its
@@ -27,8 +26,7 @@ import org.raftactors.internal.support.format.Feature;
  * for a request of a few seconds, and otherwise after 28 s, another key of the same partition must
  * get eight of twelve plain requests, requests with an id, and messages within 900 ms. A slow
  * message must then arrive with the time that the operator grants. The judge leaves out what the
- * manual does not promise: slow and hanging commands below format level 7, and a hanging command
- * that a sole voter cannot abort.
+ * manual does not promise: a hanging command that a sole voter cannot abort.
  */
 public final class HealthyKeys {
 
@@ -108,7 +106,7 @@ public final class HealthyKeys {
               .formatted(PROBES, keys.get(1), late, command.name(), bad, runs));
     } else {
       calls.world.count(SERVED + command.name());
-      if (flaw.kind() == Flaw.Kind.SLOW && canSuspend(at)) {
+      if (flaw.kind() == Flaw.Kind.SLOW) {
         operator.finish(); // With more time, a slow message must arrive without a fix.
       }
     }
@@ -117,10 +115,6 @@ public final class HealthyKeys {
 
   private static List<String> accountsIn(ClusterPartition partition) {
     return Bank.MAIN_ACCOUNTS.stream().filter(key -> SecondLedger.holds(partition, key)).toList();
-  }
-
-  private static boolean canSuspend(NodeProcess at) {
-    return Feature.SUSPENDED_KEYS.isIn(at.node().cluster().level());
   }
 
   /** Tells whether the manual promises that the partition gets over such a command. */
@@ -134,9 +128,8 @@ public final class HealthyKeys {
         !at.system().settings().config().getString(BadCommand.TIMEOUT).equals("auto");
     boolean isAborted = hasTimeout && flaw.activity() != Flaw.Activity.COMPUTES;
     return switch (flaw.kind()) {
-      case SLUGGISH, THROWING_LATE -> true;
-      case SLOW -> canSuspend(at) || (isAlone && !hasTimeout);
-      case HANGING -> canSuspend(at) && (!isAlone || isAborted);
+      case SLUGGISH, THROWING_LATE, SLOW -> true;
+      case HANGING -> !isAlone || isAborted;
     };
   }
 

@@ -12,7 +12,6 @@ import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
@@ -21,11 +20,9 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 import org.raftactors.cluster.nodesim.state.Switch;
-import org.raftactors.internal.support.format.Feature;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
 public final class Payments {
@@ -68,8 +65,7 @@ public final class Payments {
     this.batches =
         site.shape().settings().containsKey(Spills.SETTING)
             || Recording.isIn(site.shape().settings());
-    Recording.quietTime(site.shape().settings())
-        .ifPresent(any -> money.expectForgetting(Levels.ofLastingPairs(site.shape().settings())));
+    Recording.quietTime(site.shape().settings()).ifPresent(any -> money.expectForgetting());
     this.operator = new PairOperator(calls, this);
     this.retries =
         Optional.of(site.shape().settings())
@@ -322,10 +318,7 @@ public final class Payments {
       operator.finish();
       atRest = callLoad.map(each -> each.demandDrain(backups)).orElseGet(backups::demandOne);
     } while (money.booked() != booked);
-    NodeProcess witness = calls.anyNode();
-    money.demandExact(
-        atRest.books(),
-        witness != null && !Feature.IDLE_PAIRS.isIn(witness.node().cluster().level()));
+    money.demandExact(atRest.books());
     if (rows.isPresent()) {
       rows.get().finish(atRest.books());
     }

@@ -39,7 +39,6 @@ final class Timers {
         calls.chronicle.lastTimeOf(key).plusMillis(calls.random.nextLong(LONGEST.toMillis()));
     dues.put(entry, due);
     keys.put(entry, key);
-    calls.world.count(Clients.WITH_ID);
     var unused = calls.linearizability.invoke(new Request(key, entry));
     calls.judge(
         calls.call(

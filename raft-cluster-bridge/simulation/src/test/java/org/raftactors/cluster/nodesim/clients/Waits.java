@@ -15,8 +15,6 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.nodesim.machine.Caller;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
-import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 
 /**
@@ -58,11 +56,7 @@ public final class Waits {
     this.write = write;
     this.random = calls.world.random("waits in " + calls.chronicle.cluster());
     this.records = Recording.isIn(settings);
-    boolean hasWatches =
-        records
-            && (Boolean.TRUE.equals(settings.get(NodeConfiguration.NEWEST_LEVEL))
-                || settings.containsKey(Levels.RAISED));
-    this.used = random.nextInt(8) < (hasWatches ? 6 : 1);
+    this.used = random.nextInt(8) < (records ? 6 : 1);
     if (used) {
       next();
     }

@@ -13,7 +13,6 @@ import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.internal.support.format.Feature;
 
 /**
  * Judges that a ticket which nobody decides expires without the help of a client. A ticket expires
@@ -40,18 +39,16 @@ public final class Expiries {
     }
   }
 
-  /** Demands nothing of a cluster that has never had a ticket, whose format level must not rise. */
   public void demand(String key) {
     Machine machine = ableToServe(key).stream().findFirst().orElse(null);
-    if (machine == null || !machine.process().state().map().allows(Feature.HOSTED_ENTRIES)) {
+    if (machine == null) {
       return;
     }
     NodeProcess at = machine.process();
     var prepared =
         CompletableFuture.supplyAsync(
                 () -> at.client(key).prepare(key, key + " expires", TIME_TO_LIVE), at.process())
-            .thenCompose(stage -> stage)
-            .exceptionally(upgradeRequired -> null);
+            .thenCompose(stage -> stage);
     if (site.world().runUntil(prepared::isDone, Duration.ofSeconds(5))
         && prepared.join() instanceof ProposalResult.Committed<?> committed) {
       Token token = committed.token();

@@ -76,6 +76,9 @@ final class MapHistory {
       return;
     }
     newest = map;
+    if (before != null) {
+      Raises.checkStep(site.world(), before, map);
+    }
     for (MappedPartition partition : partitionsOf(map)) {
       MappedPartition old = before == null ? null : before.partition(partition.id());
       if (!partition.equals(old)) {

@@ -8,7 +8,6 @@ import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
-import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
@@ -60,7 +59,7 @@ final class Members {
     world.count("join demanded");
     if (comesTrue(() -> !mustGetIn(joiner))) {
       return;
-    } else if (!isKeptOut(joiner)) {
+    } else if (!isKeptOut()) {
       Standstill.fail(site, "plans end", joiner + " does not get into its cluster");
     }
     // known-limits.md: the operator must learn which node the joiner waits for.
@@ -124,24 +123,14 @@ final class Members {
     return machine != joiner && contacts.contains(machine.rosterEntry());
   }
 
-  private static boolean knowsAllReleases(Machine machine) {
-    var state = machine.process().state();
-    return state.map().nodes().stream()
-        .allMatch(node -> state.releases().objectionToLeave(state.map(), node.id()).isEmpty());
-  }
-
   /** Applies the excuses for a joiner that has a working system partition. */
-  private boolean isKeptOut(Machine joiner) {
+  private boolean isKeptOut() {
     List<Machine> group = Plans.groupFor(site, List.of(Majorities.SYSTEM));
     List<Machine> serving = group.stream().filter(site.serving()::contains).toList();
     String excuse = null;
     for (Machine at : serving) {
       ClusterMap map = at.process().state().map();
-      if (map.level() == 0
-          && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))
-          && serving.stream().noneMatch(each -> isAsked(each, joiner) && knowsAllReleases(each))) {
-        excuse = "the release of a founder is unknown";
-      } else if (map.system().move().isPresent()
+      if (map.system().move().isPresent()
           && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))) {
         excuse = "a move of the system partition waits";
       }
@@ -150,17 +139,6 @@ final class Members {
       world.count("excused: " + excuse);
     }
     return excuse != null;
-  }
-
-  /** known-limits.md: no running node hears the founder, and one of them has never heard it. */
-  private static boolean isUnknown(MappedNode founder, Machine joiner, List<Machine> serving) {
-    return founder.level() == 0
-        && !founder.id().value().equals(joiner.settings().get(REPLACES))
-        && serving.stream()
-            .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()))
-        && serving.stream()
-            .map(each -> each.process().state())
-            .anyMatch(at -> at.releases().objectionToLeave(at.map(), founder.id()).isPresent());
   }
 
   /** known-limits.md: a joiner does not wait for a new voter that makes no progress. */

@@ -11,12 +11,14 @@ import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.judges.Recoveries;
+import org.raftactors.cluster.nodesim.levels.OldHeader;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Replaces the current cluster by a cluster that is recovered from disks, or else restored. */
 final class Rebuilding {
@@ -114,9 +116,20 @@ final class Rebuilding {
     if (!backups.isEmpty()) {
       Backup newest = backups.get(backups.size() - 1);
       after.beginWith(newest.values(), newest.books());
-      restore(backups.stream().map(Backup::bytes).toList());
+      restore(withDrawnLevel(backups.stream().map(Backup::bytes).toList()));
     }
     clusters.goOnWith(after);
+  }
+
+  /** Half of the restores use backups of a lower level, from which the new cluster must rise. */
+  private List<byte[]> withDrawnLevel(List<byte[]> backups) {
+    RandomGenerator levels = site.world().random("level of backups at " + site.world().now());
+    if (levels.nextBoolean()) {
+      return backups;
+    }
+    int level = levels.nextInt(OldHeader.LOWEST_LEVEL, FormatLevel.BASE);
+    site.world().count("raise: backup of a lower level restored");
+    return backups.stream().map(each -> OldHeader.withLevel(each, level)).toList();
   }
 
   private void restore(List<byte[]> backups) throws IOException {

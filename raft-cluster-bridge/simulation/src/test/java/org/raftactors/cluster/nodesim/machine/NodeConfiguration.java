@@ -15,9 +15,6 @@ public final class NodeConfiguration {
   /** The directory of the node on each simulated machine. */
   public static final String DIRECTORY = "/data/node";
 
-  /** Most random schedules set this. It is otherwise off, so that scenarios cover rising levels. */
-  public static final String NEWEST_LEVEL = "raft-actors.node.begin-at-newest-level";
-
   private static final Config BASE = base(RaftNode.defaults());
   private static final Config GUEST = base(ConfigFactory.parseResources("raft-guest.conf"));
 
@@ -47,9 +44,7 @@ public final class NodeConfiguration {
                             "raft-actors.node.bootstrap",
                             "on",
                             "raft-actors.node.cluster-id",
-                            "any",
-                            NEWEST_LEVEL,
-                            false)))
+                            "any")))
                 .withFallback(included)
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve()));

@@ -193,14 +193,9 @@ public final class Books {
     return highestFloor;
   }
 
-  /**
-   * Returns the pairs that must be forgotten, except those with times after some log time.
-   *
-   * @param lasting whether the pairs of lasting accounts count
-   */
-  public List<String> pairsUpTo(long millis, boolean lasting) {
+  /** Returns the pairs that must be forgotten, except those with times after some log time. */
+  public List<String> pairsUpTo(long millis) {
     return pairs.keySet().stream()
-        .filter(name -> lasting || Pair.isShortLived(name))
         .filter(name -> pairs.get(name).retiredAt.orElse(pairs.get(name).received.millis) <= millis)
         .toList();
   }

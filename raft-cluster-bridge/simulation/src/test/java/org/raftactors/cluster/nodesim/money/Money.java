@@ -45,7 +45,6 @@ public final class Money {
   private long cents;
 
   private boolean forgets;
-  private Pair.Forgetting idlePairs = Pair.Forgetting.NEVER;
   private boolean isRestoredEvenly;
   private boolean doubtsOldMessages;
   private long inheritedFloor = Long.MIN_VALUE;
@@ -98,10 +97,9 @@ public final class Money {
     return from + ">" + to;
   }
 
-  /** Notes that pairs can be forgotten within this run, and whether lasting pairs can. */
-  public void expectForgetting(Pair.Forgetting ofLastingPairs) {
+  /** Notes that pairs can be forgotten within this run. */
+  public void expectForgetting() {
     forgets = true;
-    idlePairs = ofLastingPairs;
   }
 
   /** Notes that the first state will be a point in time of a cluster that has lost nothing. */
@@ -231,7 +229,7 @@ public final class Money {
   }
 
   private Pair.Rules rules() {
-    return new Pair.Rules(idlePairs, doubtsOldMessages, inheritedFloor);
+    return new Pair.Rules(forgets, doubtsOldMessages, inheritedFloor);
   }
 
   public List<Pair> pairs() {
@@ -253,10 +251,8 @@ public final class Money {
   /**
    * Judges the state of a cluster in which all messages have arrived. Only the money of dropped
    * messages may be missing.
-   *
-   * @param keepsLastingPairs whether the cluster was still below level 8 after that state
    */
-  public void demandExact(Books books, boolean keepsLastingPairs) {
+  public void demandExact(Books books) {
     books.pairs.forEach(
         (name, numbers) -> {
           if (!numbers.waiting.isEmpty() || numbers.isStalled || !numbers.fit()) {
@@ -269,7 +265,7 @@ public final class Money {
     } else if (!books.bookings.equals(bookings)) {
       world.fail(JUDGE, "the accounts have " + books.bookings + " instead of " + bookings);
     }
-    if (idlePairs == Pair.Forgetting.NEVER || keepsLastingPairs) {
+    if (!forgets) {
       pairs.values().forEach(pair -> pair.demandMarkIn(books));
     }
     agenda.demandExact(books);

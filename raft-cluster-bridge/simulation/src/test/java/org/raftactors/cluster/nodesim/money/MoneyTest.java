@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.process.World;
 
-/** What the judge excuses in a cluster whose level may rise so far that it forgets idle pairs. */
+/** What the judge excuses in a cluster that forgets idle pairs. */
 class MoneyTest {
 
   private static final String FROM = Bank.ACCOUNTS.get(0);
@@ -22,11 +21,6 @@ class MoneyTest {
 
   private final World world = new World(1);
   private final Money money = new Money(world, "b");
-
-  @BeforeEach
-  void allowForgetting() {
-    money.expectForgetting(Pair.Forgetting.PERHAPS_LATER);
-  }
 
   @AfterEach
   void close() {
@@ -48,23 +42,25 @@ class MoneyTest {
   }
 
   @Test
-  void retiredMarkOfLastingAccounts_isAViolation_ifTheLevelHasNotRisen() {
+  void retiredMarkOfLastingAccounts_isAViolation_ifTheRunForgetsNoPairs() {
     deliverAMessage();
-    money.demandExact(withMarks(OptionalLong.of(5)), true);
+    money.demandExact(withMarks(OptionalLong.of(5)));
 
     assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is being forgotten");
   }
 
   @Test
-  void stateAtRest_isAccepted_withALiveMarkOrAfterTheLevelHasRisen() {
+  void stateAtRest_isAccepted_withALiveMarkOrIfTheRunForgetsPairs() {
     deliverAMessage();
-    money.demandExact(withMarks(OptionalLong.empty()), true);
-    money.demandExact(withMarks(OptionalLong.of(5)), false);
+    money.demandExact(withMarks(OptionalLong.empty()));
+    money.expectForgetting();
+    money.demandExact(withMarks(OptionalLong.of(5)));
 
     assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
   }
 
   private void restoreAndListDifferingNumbers(Books first) {
+    money.expectForgetting();
     money.beginWith(first, new Money(world, "a"));
     var item = new StalledPair(new PartitionId(1), FROM, TO, false, 2, 1, 0, 2, Optional.empty());
     money.listed(List.of(item), 0, false);

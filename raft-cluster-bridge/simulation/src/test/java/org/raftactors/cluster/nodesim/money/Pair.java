@@ -22,20 +22,14 @@ import org.raftactors.internal.core.post.Letter;
  */
 public final class Pair {
 
-  /** When a run has the format level at which the pairs of lasting accounts are forgotten. */
-  public enum Forgetting {
-    NEVER,
-    PERHAPS_LATER,
-    FROM_THE_START
-  }
-
   /**
    * What the pairs of a cluster may do.
    *
+   * @param forgets whether idle pairs can be forgotten within the run
    * @param doubtsOldMessages whether the cluster forgets pairs, and has begun with an uneven state
    * @param inheritedFloor the highest floor of a partition in the first state
    */
-  record Rules(Forgetting ofLastingPairs, boolean doubtsOldMessages, long inheritedFloor) {}
+  record Rules(boolean forgets, boolean doubtsOldMessages, long inheritedFloor) {}
 
   private record Message(long number, long millis, Order order) {}
 
@@ -92,7 +86,7 @@ public final class Pair {
 
   /** Tells whether the pair can be forgotten, after which the product's numbers begin again. */
   public boolean mayBeginAgain() {
-    return isShortLived(name) || rules.ofLastingPairs != Forgetting.NEVER;
+    return isShortLived(name) || rules.forgets;
   }
 
   /** Returns this judge's number of a listed message, or -1 if the message was never due. */
@@ -102,9 +96,7 @@ public final class Pair {
         : item.next();
   }
 
-  /**
-   * Judges a state at rest below level 8, where lasting accounts need their marks for the audit.
-   */
+  /** Judges a state at rest in a run that forgets no pairs, where the audit needs all marks. */
   void demandMarkIn(Books books) {
     if (!isShortLived(name)
         && !arrived.isEmpty()
@@ -259,7 +251,7 @@ public final class Pair {
 
   /** A clock that was set back can make a new message look older than the inherited floor. */
   private boolean hasOnlyNewMessages() {
-    return rules.ofLastingPairs == Forgetting.FROM_THE_START
+    return rules.forgets
         && first.waiting.isEmpty()
         && first.fit()
         && !isTouched

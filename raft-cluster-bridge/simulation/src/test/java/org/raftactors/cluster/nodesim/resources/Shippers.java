@@ -21,7 +21,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Started;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -215,7 +214,7 @@ public final class Shippers implements HeavyRun.Workload {
               }
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause != null && !(cause instanceof UpgradeRequiredException)) {
+              if (cause != null) {
                 var unused = world.unexpected(cause);
               }
               return cause == null && done;

@@ -40,7 +40,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.operator.Calls;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
@@ -63,10 +63,9 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
       reads.forEach(
           (each, read) -> visit.expectEqual(key, visit.answer(each, read), Optional.of(value)));
     }
-    int level = Feature.HOSTED_ENTRIES.level() + visit.oneOf(List.of(0, 1, 2, 3));
-    visit.need(
-        visit.ask(at, () -> at.client().requestLevel(level, Visit.WITHIN)), "no level " + level);
-    visit.expect(at.node().cluster().level() >= level, "the level is below " + level);
+    int level = visit.oneOf(List.of(1, FormatLevel.BASE));
+    accepted(at, () -> at.node().cluster().raiseLevel(level));
+    visit.expectEqual("the cluster's level", at.node().cluster().level(), FormatLevel.BASE);
   }
 
   private void accepted(NodeProcess at, Supplier<CompletionStage<ClusterChange>> call) {

@@ -25,16 +25,11 @@ import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
 import org.raftactors.cluster.internal.operations.status.NodeProgress;
 import org.raftactors.cluster.internal.runtime.explain.Explanation;
-import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.cluster.nodesim.mail.WithOutbox;
-import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
-import org.raftactors.cluster.nodesim.state.Levels;
-import org.raftactors.internal.support.format.Feature;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.monitoring.ReplicaSample;
 
@@ -43,28 +38,11 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
 
   private static final int READS_PER_SECOND = 20;
 
-  /** upgrading.md: the level rises only for a feature. No other stop may come before this stop. */
+  /** upgrading.md: a cluster reaches the level of this release without an operator. */
   void level() {
-    NodeProcess at = visit.node();
-    boolean isNeeded =
-        Stream.of(WithArchive.SETTING, Bank.SETTING, WithOutbox.SETTING).anyMatch(roles::sets)
-            || visit.world().counters().containsKey(Clients.WITH_ID)
-            || visit.world().counters().keySet().stream().anyMatch(it -> it.startsWith("flow"));
-    int level = at.node().cluster().level();
-    visit.expectEqual("the cluster's level", level, at.state().map().level());
-    var settings = NodeConfiguration.with(visit.site().shape().settings());
-    if ((level == Feature.NEWEST_LEVEL && settings.getBoolean(NodeConfiguration.NEWEST_LEVEL))
-        || (level > Feature.LAST_AUTOMATIC_LEVEL && roles.sets(Levels.RAISED))) {
-      return; // The cluster has begun at that level, or its operator has asked for it.
+    for (NodeProcess at : visit.nodes()) {
+      visit.expectEqual("the cluster's level", at.node().cluster().level(), FormatLevel.BASE);
     }
-    visit.expect(
-        isNeeded || !Feature.LOG_ARCHIVE.isIn(level),
-        "the level is " + level + ", although no feature has needed it");
-    visit.expect(
-        roles.sets(Bank.SETTING)
-            || roles.sets(WithOutbox.SETTING)
-            || !Feature.PAIR_CONTROLS.isIn(level),
-        "the level is " + level + ", although no key sends messages");
   }
 
   /** A search for wrong figures applies only while the cluster is settled. */
@@ -230,8 +208,7 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
             wrong,
             "the level, zone, silence and lag of " + machine,
             List.of(node.level(), node.zone(), node.silence(), behind),
-            List.of(
-                Feature.NEWEST_LEVEL, Optional.ofNullable(zone), Duration.ZERO, Optional.of(0L)));
+            List.of(FormatLevel.NEWEST, Optional.ofNullable(zone), Duration.ZERO, Optional.of(0L)));
         compareMember(wrong, at, machine);
       }
     }
