@@ -15,6 +15,7 @@ import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.faults.ReplicaFault;
 import org.raftactors.cluster.nodesim.faults.SpaceFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
@@ -153,6 +154,10 @@ final class JournalSchedules {
     settings.put(Contenders.PATH + ".heartbeat-interval", "1s");
     if (random.nextInt(20) == 0 && shape.nodes() <= 3) {
       settings.put("raft-actors.node.partitions", 16);
+    }
+    if (settings.get(MODE_OF_NODES).equals("beside")) {
+      // Cluster Sharding is on this class path, so a node forms a cluster only if it is told to.
+      settings.putIfAbsent("raft-actors.node.form-cluster", !NodeConfiguration.isGuest(settings));
     }
     int nodes = Math.min(shape.nodes(), MOST_FOUNDERS);
     Shape onDisk = OnDisk.of(new Shape(nodes, shape.zones(), shape.networkNanos(), settings));
