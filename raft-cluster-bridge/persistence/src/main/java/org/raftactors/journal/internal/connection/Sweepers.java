@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.LeaderWork;
+import org.raftactors.internal.actor.machine.Timeless;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Command;
@@ -51,23 +52,26 @@ final class Sweepers implements Extension {
 
   /** Gives the journal's state machine for this node. The notes never influence its rows. */
   DiskMachine<Command, Query, Answer> machine() {
-    return new DiskMachine<>() {
-      @Override
-      public Answer apply(ApplyContext context, Command command, DiskState state) {
-        if (command instanceof Command.HideEvents
-            || command instanceof Command.HideSnapshots
-            || command instanceof Command.SavePart
-            || command instanceof Command.Erase) {
-          touchedSlices.add(command.slice());
-        }
-        return machine.apply(context, command, state);
-      }
+    return new NotingMachine();
+  }
 
-      @Override
-      public Answer query(Query query, DiskState state) {
-        return machine.query(query, state);
+  /** Like the machine that it wraps, it takes writes while the clocks may be about to leap. */
+  private final class NotingMachine implements DiskMachine<Command, Query, Answer>, Timeless {
+    @Override
+    public Answer apply(ApplyContext context, Command command, DiskState state) {
+      if (command instanceof Command.HideEvents
+          || command instanceof Command.HideSnapshots
+          || command instanceof Command.SavePart
+          || command instanceof Command.Erase) {
+        touchedSlices.add(command.slice());
       }
-    };
+      return machine.apply(context, command, state);
+    }
+
+    @Override
+    public Answer query(Query query, DiskState state) {
+      return machine.query(query, state);
+    }
   }
 
   /**

@@ -1,21 +1,19 @@
 package org.raftactors.journal.internal.connection;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
-import org.raftactors.state.internal.store.FieldCheck;
+import org.raftactors.internal.actor.machine.Timeless;
 
+/** The machine that a node runs keeps the traits of the journal's machine. */
 class SweepersTest {
 
   @Test
-  void machine_passesTheCheckOfItsFields() {
-    ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
+  void machineOfANode_needsNoWait_whenTheClocksLeap() {
+    ActorTestKit kit = ActorTestKit.create();
     try {
-      var machine = Sweepers.of(kit.system()).machine();
-
-      assertThatCode(() -> FieldCheck.refuseState(machine)).doesNotThrowAnyException();
+      assertThat(Timeless.is(Sweepers.of(kit.system()).machine())).isTrue();
     } finally {
       kit.shutdownTestKit();
     }
