@@ -16,7 +16,6 @@ import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RequestIdReusedException;
-import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.WebReply;
 
 /**
@@ -24,8 +23,6 @@ import org.raftactors.cluster.WebReply;
  * nobody knows, and 410 that a write was applied although its result is lost.
  */
 final class Answers {
-
-  private static final Duration UPGRADE_RETRY = Duration.ofSeconds(5);
 
   /** The answer to a request for which the HTTP server has no memory at present. */
   private static final WebReply NO_MEMORY =
@@ -128,16 +125,6 @@ final class Answers {
               422,
               "idempotency-key-reused",
               "this Idempotency-Key was used for another request to this key"));
-    }
-    if (cause instanceof UpgradeRequiredException) {
-      return Optional.of(
-          unavailable(
-              explained(
-                  rejection("upgrade-required"),
-                  "upgrade-required",
-                  String.valueOf(cause.getMessage()),
-                  true),
-              UPGRADE_RETRY));
     }
     return Optional.empty();
   }

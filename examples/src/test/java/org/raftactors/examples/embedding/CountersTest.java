@@ -35,12 +35,7 @@ class CountersTest {
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
-            .load(
-                Map.of(
-                    "raft-actors.node.client.deadline",
-                    "50s",
-                    "raft-actors.node.begin-at-newest-level",
-                    "off"));
+            .load(Map.of("raft-actors.node.client.deadline", "50s"));
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "counters", config);
     // The key of a command or query selects its partition. Here it is the counter's name.
     RaftApplication<String, String, Long> application =
@@ -71,7 +66,6 @@ class CountersTest {
         .isInstanceOfSatisfying(
             PartitionChange.Refused.class,
             no -> assertThat(no.reason()).isEqualTo(PartitionChange.Reason.NOT_DIVISIBLE));
-    assertThat(node.cluster().level()).isZero();
     system.terminate();
     get(system.getWhenTerminated());
   }

@@ -59,7 +59,7 @@ import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
-/** Calls together with format levels, streams, backups, the archive and purges. */
+/** Calls together with streams, backups, the archive and purges. */
 @Tag("release")
 @Tag("nodes")
 class StoredCallsTest {
@@ -134,33 +134,6 @@ class StoredCallsTest {
   private RaftClient<String, String, String> client(TestCluster cluster) {
     NodeId node = cluster.nodes().get(0);
     return cluster.client(node, application(cluster.system(node)));
-  }
-
-  @Test
-  void call_isRejected_untilTheOperatorRaisesTheLevel() {
-    providerIsUp.set(true);
-    try (TestCluster cluster = start("raft-actors.node.begin-at-newest-level = off")) {
-      var client = client(cluster);
-      var operator = cluster.node(cluster.nodes().get(0)).cluster();
-      run(client, "a ask early");
-      await().atMost(CEILING).until(() -> done(operator.stalledPairs()).size() == 1);
-
-      assertRejected(client.propose("b call x"), RejectCause.LEVEL_NOT_RAISED, "raise-level 8");
-      assertRejected(once(client, "b call x"), RejectCause.LEVEL_NOT_RAISED, "raise-level 8");
-      try (var session = client.renewingSession()) {
-        var failing = session.propose("c call x");
-        var next = session.propose("c got next");
-        assertRejected(failing, RejectCause.COMMAND_FAILED, "raise-level 8");
-        done(next).resultOrThrow();
-      }
-      assertThat(operator.level()).isEqualTo(6);
-
-      await().atMost(CEILING).until(() -> isAccepted(operator.raiseLevel(8)));
-      await().atMost(CEILING).until(() -> operator.level() == 8);
-      run(client, "b call x");
-      done(operator.stalledPairs()).forEach(pair -> done(operator.redeliver(pair)));
-      awaitGot(client, Map.of("a", "early", "b", "x", "c", "next"));
-    }
   }
 
   @Test

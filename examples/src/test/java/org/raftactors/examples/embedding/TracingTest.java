@@ -197,21 +197,6 @@ class TracingTest {
         .findFirst();
   }
 
-  @Test
-  @Tag("release")
-  @Tag("nodes")
-  void trace_endsAtTheClient_whenTheLevelIsBelowEight() {
-    try (TestCluster cluster = start(1, "partitions = 1, begin-at-newest-level = off")) {
-      NodeId node = cluster.nodes().get(0);
-      var client = cluster.client(node, application(cluster.system(node)));
-
-      Span caller = traced(() -> done(client.proposeOnce(new Count(SHOP), id("count"))));
-
-      awaitPath(caller, List.of("request Count"));
-      assertThat(named("apply Count")).isEmpty();
-    }
-  }
-
   /** A sole voter rules elections out, after which a plain proposal could be lost. */
   @Test
   @Tag("long")

@@ -155,17 +155,12 @@ class ForgottenPairsTest {
   }
 
   @Test
-  void deletedOrders_leaveNothing_onceTheClusterHasTheLevel() throws Exception {
-    start("node.begin-at-newest-level = off");
+  void deletedOrders_leaveNothing() throws Exception {
+    start("");
     long withTwoFloors = bytesOfState() + 2 * Long.BYTES;
     List<String> orders = SENDERS.subList(0, 10);
     orders.forEach(order -> run(order + " order " + STOCK));
     awaitCount(orders.get(9), "");
-    eventually(() -> assertThat(admin(0, "rows", orders.get(0))).contains("holds only the marks"));
-    assertThat(cluster.await(cluster.node(node).cluster().explain()).summary())
-        .contains("raise-level 8");
-
-    admin(0, "raise-level", "7");
 
     eventually(() -> assertThat(bytesOfState()).isEqualTo(withTwoFloors));
     assertThat(admin(0, "rows", orders.get(0))).contains("holds nothing");
@@ -174,18 +169,16 @@ class ForgottenPairsTest {
     eventually(() -> assertThat(bytesOfState()).isEqualTo(withTwoFloors));
   }
 
-  /** From level 8 on, only messages from before the restore would wait. */
   @Test
-  void oldMessages_waitForTheOperator_afterAnUnevenRestoreAtLevelSeven() throws Exception {
+  void oldMessages_waitForTheOperator_afterAnUnevenRestore() throws Exception {
     start(
-        "node.begin-at-newest-level = off, log-archive { every = 1s, directory = \"%s\" }"
+        "log-archive { every = 1s, directory = \"%s\" }"
             .formatted(Files.createDirectory(scratch.resolve("archive"))));
-    admin(0, "raise-level", "7");
     String first = SENDERS.get(0);
     String second = SENDERS.get(1);
     assertThat(BackupSnapshots.isEven(restorePoint(true))).isFalse();
-    restore(restorePoint(false));
     refuseUntilTooOld(first);
+    restore(restorePoint(false));
     assertThat(admin(0, "old-messages")).isEqualTo("No message is too old.\n");
     admin(0, "redeliver-refused");
     awaitCount(CLOSED, "1");
@@ -193,12 +186,13 @@ class ForgottenPairsTest {
     // A backup takes longer than this test's quiet time, so it must not meet a half-forgotten pair.
     run(CLOSED + " delete");
     eventually(() -> assertThat(admin(0, "rows", CLOSED)).contains("holds nothing"));
-    restore(backUp());
-    restore(restorePoint(false)); // A cluster never becomes even again.
     String third = SENDERS.get(2);
     refuseUntilTooOld(second, third, third);
-    assertThat(admin(0, "old-messages").lines().filter(line -> line.contains("too-old")))
-        .hasSize(2);
+    restore(backUp());
+    eventually(
+        () ->
+            assertThat(admin(0, "old-messages").lines().filter(line -> line.contains("too-old")))
+                .hasSize(2));
     assertThat(admin(0, "redeliver-refused")).contains(": 0.");
     assertThat(admin(1, "redeliver", "1", "--from", second, "--to", CLOSED)).contains("so old");
 

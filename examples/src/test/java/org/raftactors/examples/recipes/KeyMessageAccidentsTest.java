@@ -87,7 +87,7 @@ class KeyMessageAccidentsTest {
     cluster =
         TestCluster.builderPerSystem(this::application)
             .nodes(1)
-            .settings("raft-actors.node { partitions = 2, begin-at-newest-level = off }")
+            .settings("raft-actors.node.partitions = 2")
             .start();
     node = cluster.nodes().get(0);
     connect();
@@ -144,19 +144,6 @@ class KeyMessageAccidentsTest {
 
     assertThat(stalledPairs()).hasSize(1);
     assertThat(swapped.status()).as(swapped.text()).isNotZero();
-  }
-
-  @Test
-  void redeliver_keepsTheFormatLevel_ofAClusterWithoutMessages() throws InterruptedException {
-    propose(A + " note plain").resultOrThrow();
-    int before = operator().level();
-
-    Output output = admin("redeliver", "1", "--from", A, "--to", B);
-    // The map takes its changes in order, so a rise that has begun comes before this partition.
-    var partitions = operator().partitions();
-    cluster.await(partitions.whenDone(cluster.await(partitions.create("later"))));
-
-    assertThat(operator().level()).as(output.text()).isEqualTo(before);
   }
 
   @Test

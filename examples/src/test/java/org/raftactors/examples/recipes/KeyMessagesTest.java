@@ -86,10 +86,7 @@ class KeyMessagesTest {
   }
 
   private void start(TestClusterBuilder builder) {
-    cluster =
-        builder
-            .settings("raft-actors.node { partitions = 2, begin-at-newest-level = off }")
-            .start();
+    cluster = builder.settings("raft-actors.node.partitions = 2").start();
     use(cluster.nodes().get(0));
   }
 
@@ -181,9 +178,7 @@ class KeyMessagesTest {
   @Test
   void rows_showsAllPagesOfOneKey() throws Exception {
     start(1);
-    int level = operator().level();
     assertThat(admin(0, "rows", B)).isEqualTo(B + " belongs to p2, and holds nothing.\n");
-    assertThat(operator().level()).isEqualTo(level);
 
     // More than two pages of names have the same beginning, which is all that a token holds.
     List<String> names =
@@ -388,7 +383,6 @@ class KeyMessagesTest {
         });
     assertThat(notes(far) + notes(B)).isEmpty();
     assertThat(cluster.await(operator().auditPairs())).isEmpty();
-    assertThat(operator().level()).isEqualTo(5);
   }
 
   @Test
