@@ -43,7 +43,7 @@ import org.raftactors.testkit.internal.ports.FreePorts;
  * A cluster of one node with {@link Accounts}, which notes what its provider and its state machine
  * see. Its tracer makes no spans, so a caller's span is passed on unchanged.
  */
-final class AccountNode implements AutoCloseable {
+final class AccountNode implements SampleNode {
 
   /** What the provider has seen of a call. Repeated attempts are equal. */
   record Attempt(String key, String id, Charge charge, SpanContext span) {}
@@ -142,6 +142,11 @@ final class AccountNode implements AutoCloseable {
     try (InputStream backup = node.backup(Duration.ofMinutes(2))) {
       BackupFile.write(backup, file);
     }
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return cluster;
   }
 
   @Override

@@ -38,7 +38,7 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node with {@link Depots}, which also shows its marks and suspensions. */
-final class DepotNode implements AutoCloseable {
+final class DepotNode implements SampleNode {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -152,6 +152,11 @@ final class DepotNode implements AutoCloseable {
     try (InputStream backup = node.backup(PATIENCE)) {
       BackupFile.write(backup, file);
     }
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return cluster;
   }
 
   @Override

@@ -20,6 +20,7 @@ import org.raftactors.Codecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.internal.commands.backup.BackupFile;
@@ -31,7 +32,7 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node, in which a key sends letters to a key of the other partition. */
-final class LetterNode implements AutoCloseable {
+final class LetterNode implements SampleNode {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   static final ConditionFactory PATIENTLY = await().atMost(PATIENCE).ignoreExceptions();
@@ -70,10 +71,11 @@ final class LetterNode implements AutoCloseable {
 
   /** Starts the node, which has no log archive if {@code archive} is empty. */
   LetterNode(Path store, String archive) throws IOException {
-    this(store, archive, "24h");
+    this(store, archive, "");
   }
 
-  LetterNode(Path store, String archive, String baseEvery) throws IOException {
+  /** Takes further settings below {@code raft-actors}. */
+  LetterNode(Path store, String archive, String moreSettings) throws IOException {
     int port = FreePorts.one();
     String settings =
         """
@@ -82,10 +84,11 @@ final class LetterNode implements AutoCloseable {
           node { node-id = "n1", initial-nodes = ["n1@127.0.0.1:%d"], partitions = 2 }
           node.client.deadline = 50s
           persistence.rocksdb.store.directory = "%s"
-          log-archive { directory = "%s", every = 1s, base-every = %s }
+          log-archive { directory = "%s", every = 1s, base-every = 24h }
+          %s
         }
         """
-            .formatted(port, port, store, archive, baseEvery);
+            .formatted(port, port, store, archive, moreSettings);
     system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -143,15 +146,15 @@ final class LetterNode implements AutoCloseable {
     done(node.cluster().redeliver(pair));
   }
 
-  void raiseLevel(int level) {
-    done(node.cluster().raiseLevel(level));
-    PATIENTLY.until(() -> node.cluster().level() >= level);
-  }
-
   void backUp(Path file) throws IOException {
     try (InputStream backup = node.backup(PATIENCE)) {
       BackupFile.write(backup, file);
     }
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return node.cluster();
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RequestId;
@@ -29,9 +30,9 @@ import org.raftactors.state.StateStore;
 
 /**
  * A node with {@link Purses}, in which one purse pays a purse of the other partition. It also runs
- * with the classes of release 0.5.0, so it must use no later API.
+ * with the classes of the last release, so it must use no later API.
  */
-public final class PurseNode implements AutoCloseable {
+public final class PurseNode implements SampleNode {
 
   final RaftNode node;
   final CountFile changes;
@@ -143,6 +144,11 @@ public final class PurseNode implements AutoCloseable {
                     .flatMap(entry -> entry.commands().stream())
                     .forEach(applied -> count.addAndGet(applied.changes().size())))
         .start(system);
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return node.cluster();
   }
 
   @Override

@@ -67,6 +67,7 @@ class RecoveredReleaseTest {
 
     try (TicketNode node = new TicketNode(directory)) {
       assertThat(node.take("meat")).isEqualTo(4);
+      Raise.assertHappens(node);
     }
     assertThat(recover(0, "clean", "--data-dir", data)).contains("were deleted");
     try (TicketNode node = new TicketNode(directory)) {

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.Restore;
-import org.raftactors.internal.support.format.Feature;
 import org.raftactors.state.StateStore;
 
 /**
@@ -96,7 +95,7 @@ class ReleasedArchiveTest {
     try (LetterNode node = new LetterNode(directory.resolve("n1"), archive())) {
       node.send("e");
       awaitPoint();
-      node.raiseLevel(Feature.NEWEST_LEVEL);
+      Raise.assertHappens(node);
       node.send("f");
       awaitPoint();
     }
@@ -106,12 +105,30 @@ class ReleasedArchiveTest {
     }
   }
 
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+  void node_deliversTheWaitingMessages_afterAKillDuringTheRaise(
+      String release, @TempDir Path images) throws Exception {
+    unpack(release);
+
+    for (Path image :
+        Raise.crashImages(
+            directory, images, () -> new LetterNode(directory.resolve("n1"), "", Raise.WATCHED))) {
+      try (LetterNode node = new LetterNode(image.resolve("n1"), "")) {
+        assertDelivers(node, "abcd");
+      }
+    }
+  }
+
   /** Writes the file of the next release: {@code -Dreleased.write=VERSION}. */
   @Test
   @EnabledIfSystemProperty(named = "released.write", matches = "[\\w.-]+")
   void nextRelease_isRecorded() throws Exception {
     Files.createDirectory(Path.of(archive()));
-    try (LetterNode node = new LetterNode(directory.resolve("n1"), archive(), "1s")) {
+    try (LetterNode node =
+        new LetterNode(directory.resolve("n1"), archive(), "log-archive.base-every = 1s")) {
       node.send("a");
       node.awaitLetters("a");
       awaitPoint();
@@ -143,6 +160,7 @@ class ReleasedArchiveTest {
     node.redeliver(pair);
     node.send("z");
     node.awaitLetters(letters + "z");
+    Raise.assertHappens(node);
   }
 
   /** Waits for a restore point with all writes so far. */

@@ -124,6 +124,7 @@ class ReleasedCallsTest {
         .containsEntry("open", span(3))
         .containsEntry("answered", span(7))
         .containsEntry("target", span(8));
+    Raise.assertHappens(node);
   }
 
   private static Attempt attempt(AccountNode node, String key, long cents, SpanContext span) {

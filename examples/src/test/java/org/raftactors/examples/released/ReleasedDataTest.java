@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,10 +27,8 @@ class ReleasedDataTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void node_startsWithTheDataOfARelease(String release) throws Exception {
-    try (InputStream data = open("data-" + release + ".zip")) {
-      Zip.unpack(data, directory);
-    }
-    assertGoesOnAfter(3, 2, 1);
+    Zip.unpack(open("data-" + release + ".zip"), directory);
+    assertGoesOnAfter(directory, 3, 2, 1);
   }
 
   @ParameterizedTest
@@ -40,15 +39,39 @@ class ReleasedDataTest {
       Files.copy(data, backup);
     }
     Restore.restore(backup, TicketNode.store(directory));
-    assertGoesOnAfter(2, 1, 1);
+    assertGoesOnAfter(directory, 2, 1, 1);
   }
 
-  private void assertGoesOnAfter(long meat, long cheese, long bread) throws Exception {
-    try (TicketNode node = new TicketNode(directory)) {
+  @Test
+  void node_goesOn_afterAKillInTheMiddleOfTheRaise(@TempDir Path images) throws Exception {
+    List<Path> all = crashImages("0.1.0", images);
+
+    assertGoesOnAfter(all.get(all.size() / 2), 3, 2, 1);
+  }
+
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+  void node_goesOn_afterAKillDuringTheRaise(String release, @TempDir Path images) throws Exception {
+    for (Path image : crashImages(release, images)) {
+      assertGoesOnAfter(image, 3, 2, 1);
+    }
+  }
+
+  private List<Path> crashImages(String release, Path images) throws Exception {
+    Zip.unpack(open("data-" + release + ".zip"), directory);
+    return Raise.crashImages(directory, images, () -> new TicketNode(directory, Raise.WATCHED));
+  }
+
+  private static void assertGoesOnAfter(Path sample, long meat, long cheese, long bread)
+      throws Exception {
+    try (TicketNode node = new TicketNode(sample)) {
       assertThat(node.last("meat")).isEqualTo(meat);
       assertThat(node.last("cheese")).isEqualTo(cheese);
       assertThat(node.last("bread")).isEqualTo(bread);
       assertThat(node.take("meat")).isEqualTo(meat + 1);
+      Raise.assertHappens(node);
     }
   }
 

@@ -35,7 +35,25 @@ class ReleasedJournalTest {
   @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void journal_continuesFromTheDataOfARelease(String release) throws Exception {
     unpack("journal-data", release);
-    try (ReleasedShop shop = start(false)) {
+    assertContinues(directory);
+  }
+
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+  void journal_continues_afterAKillDuringTheRaise(String release, @TempDir Path images)
+      throws Exception {
+    unpack("journal-data", release);
+
+    for (Path image :
+        Raise.crashImages(directory, images, () -> start(directory, false, Raise.WATCHED))) {
+      assertContinues(image);
+    }
+  }
+
+  private void assertContinues(Path sample) throws IOException {
+    try (ReleasedShop shop = start(sample, false, "")) {
       assertThat(shop.tagged("alice")).isEqualTo("i,");
       assertThat(shop.add("alice", "z")).isEqualTo("a,b,c,d,e,f,g,h,i,z,");
       assertThat(shop.exchangePrice("9")).isEqualTo("6 at 2");
@@ -48,7 +66,7 @@ class ReleasedJournalTest {
   void journal_continuesFromTheBackupOfARelease(String release) throws Exception {
     unpack("journal-backup", release);
     Restore.restore(directory.resolve("backup"), directory.resolve("n1"));
-    try (ReleasedShop shop = start(true)) {
+    try (ReleasedShop shop = start(directory, true, "")) {
       assertThat(shop.tagged("alice")).isEqualTo("e,f,");
       assertThat(shop.add("alice", "z")).isEqualTo("a,b,c,d,e,f,z,");
       assertThat(shop.exchangePrice("9")).isEqualTo("5 at 1");
@@ -61,6 +79,7 @@ class ReleasedJournalTest {
     assertThat(shop.add(AUDITED, "z")).isEqualTo("a,b,c,d,e,f,z,").isEqualTo(shop.tagged(AUDITED));
     assertThat(grant(shop))
         .isGreaterThan(Long.parseLong(Files.readString(directory.resolve("grant"))));
+    Raise.assertHappens(shop);
   }
 
   /** Writes the files of the next release: {@code -Dreleased.write=VERSION}. */
@@ -68,7 +87,7 @@ class ReleasedJournalTest {
   @EnabledIfSystemProperty(named = "released.write", matches = "[\\w.-]+")
   void nextRelease_isRecorded(@TempDir Path saved) throws Exception {
     String version = System.getProperty("released.write");
-    try (ReleasedShop shop = start(true)) {
+    try (ReleasedShop shop = start(directory, true, "")) {
       for (String item : List.of("a", "b", "c", "d", "e", "f")) {
         shop.add("alice", item);
         shop.add(AUDITED, item);
@@ -100,7 +119,7 @@ class ReleasedJournalTest {
     Zip.unpack(Files.newInputStream(Released.file(name + "-" + release + ".zip")), directory);
   }
 
-  private ReleasedShop start(boolean bootstrap) throws IOException {
-    return new ReleasedShop(FreePorts.find(1), 1, directory.resolve("n1"), bootstrap);
+  private static ReleasedShop start(Path sample, boolean bootstrap, String settings) {
+    return new ReleasedShop(FreePorts.find(1), 1, sample.resolve("n1"), bootstrap, settings);
   }
 }

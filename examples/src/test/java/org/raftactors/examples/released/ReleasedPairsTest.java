@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Restore;
@@ -47,11 +47,11 @@ class ReleasedPairsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
-  void nodeAndReadModel_continueWithTheDataOfARelease(String release, int level) throws Exception {
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
+  void nodeAndReadModel_continueWithTheDataOfARelease(String release) throws Exception {
     unpack(release);
     try (DepotNode node = new DepotNode(directory, STILL)) {
-      assertHoldsEverything(node, level);
+      assertHoldsEverything(node);
       assertThat(node.start().readBytes()).isBetween(1L, NOTED_BYTES / 2L);
     }
     ShelfFile model = model();
@@ -60,46 +60,62 @@ class ReleasedPairsTest {
     assertThat(model.parcelsOf("late")).isEqualTo("closed");
     try (DepotNode node = new DepotNode(directory, forgettingAfter("100ms"))) {
       node.follow(model);
-      assertGoesOn(node, level);
+      assertGoesOn(node);
       assertCaughtUp(model);
       assertThat(model.timesCleared()).as("it continues from its offset").isEqualTo(cleared);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
-  void node_rebuildsItsRowsFromTheSnapshotsAndLogsOfARelease(String release, int level)
-      throws Exception {
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
+  void node_rebuildsItsRowsFromTheSnapshotsAndLogsOfARelease(String release) throws Exception {
     unpack(release);
     Files.move(directory.resolve("store/state"), directory.resolve("unused"));
     try (DepotNode node = new DepotNode(directory, STILL)) {
-      assertHoldsEverything(node, level);
+      assertHoldsEverything(node);
       assertThat(node.start().readBytes() + node.start().appliedBytes()).isGreaterThan(NOTED_BYTES);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7", "0.7.0, 8", "0.8.0, 8"})
-  void newCluster_continuesFromTheBackupOfARelease(String release, int level) throws Exception {
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
+  void newCluster_continuesFromTheBackupOfARelease(String release) throws Exception {
     unpack(release);
     Path restored = directory.resolve("restored");
     Restore.restore(directory.resolve("backup"), restored.resolve("store"));
     try (DepotNode node = new DepotNode(restored, STILL)) {
-      assertHoldsEverything(node, level);
+      assertHoldsEverything(node);
     }
     ShelfFile model = model();
     int cleared = model.timesCleared();
     try (DepotNode node = new DepotNode(restored, forgettingAfter("100ms"))) {
       node.follow(model);
       get(node.cluster.resume());
-      assertGoesOn(node, level);
+      assertGoesOn(node);
       assertCaughtUp(model);
       assertThat(model.timesCleared()).as("it notices the restore").isGreaterThan(cleared);
     }
   }
 
-  private static void assertHoldsEverything(DepotNode node, int level) {
-    assertThat(node.cluster.level()).isEqualTo(level);
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
+  void node_holdsEverything_afterAKillDuringTheRaise(String release, @TempDir Path images)
+      throws Exception {
+    unpack(release);
+
+    for (Path image :
+        Raise.crashImages(
+            directory, images, () -> new DepotNode(directory, STILL + ", " + Raise.WATCHED))) {
+      try (DepotNode node = new DepotNode(image, STILL)) {
+        assertHoldsEverything(node);
+      }
+    }
+  }
+
+  private static void assertHoldsEverything(DepotNode node) {
+    Raise.assertHappens(node);
     assertThat(node.shelf(HUB)).isEqualTo(Shelf.with("f1", "a1", "r1", "l1"));
     assertMarks(node, "live", 1, Stage.LIVE);
     assertMarks(node, "retired", 1, Stage.RETIRED);
@@ -125,16 +141,12 @@ class ReleasedPairsTest {
     assertThat(node.stage(from, HUB)).as(from).isEqualTo(stage);
   }
 
-  private static void assertGoesOn(DepotNode node, int level) {
+  private static void assertGoesOn(DepotNode node) {
     PATIENTLY.untilAsserted(() -> node.run(new Open("aborted")));
     for (String sender : ENDED) {
       PATIENTLY.untilAsserted(() -> assertMarks(node, sender, 0, Stage.ABSENT));
     }
-    if (level < 8) { // Only from that level on are pairs of keys with rows forgotten.
-      assertMarks(node, "live", 1, Stage.LIVE);
-    } else {
-      PATIENTLY.untilAsserted(() -> assertMarks(node, "live", 0, Stage.ABSENT));
-    }
+    PATIENTLY.untilAsserted(() -> assertMarks(node, "live", 0, Stage.ABSENT));
     List<String> arrived = new ArrayList<>(List.of("f1", "a1", "r1", "l1"));
     for (String sender : List.of("forgotten", "alone", "retired", "live")) {
       node.ship(sender, HUB, sender.charAt(0) + "1"); // a retry, which sends nothing
@@ -161,7 +173,6 @@ class ReleasedPairsTest {
     assertThat(node.shelf("closed")).isEqualTo(Shelf.with("s1", "s2"));
     assertThat(node.shelf("hanging")).isEqualTo(Shelf.with("x1"));
     assertThat(node.shelf("late")).isEqualTo(Shelf.with("w1", "w2"));
-    assertThat(node.cluster.level()).isEqualTo(level);
   }
 
   private static void assertCaughtUp(ShelfFile model) {
@@ -195,7 +206,7 @@ class ReleasedPairsTest {
       for (int bytes = 0; bytes < NOTED_BYTES; bytes += text.length()) {
         node.run(new Note(HUB, text));
       }
-      assertHoldsEverything(node, node.cluster.level());
+      assertHoldsEverything(node);
       assertThat(node.suspension("aborted")).contains(Suspension.Stage.RETURNED);
     }
     Zip.pack(directory, file(System.getProperty("released.write")));

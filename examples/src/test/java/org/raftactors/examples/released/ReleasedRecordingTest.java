@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.Restore;
 import org.raftactors.examples.released.Purses.Balance;
@@ -38,43 +39,61 @@ class ReleasedRecordingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0.5.0, 6, false",
-    "0.5.0, 6, true",
-    "0.6.0, 7, false",
-    "0.6.0, 7, true",
-    "0.7.0, 8, false",
-    "0.7.0, 8, true",
-    "0.8.0, 8, false",
-    "0.8.0, 8, true"
+    "0.5.0, false",
+    "0.5.0, true",
+    "0.6.0, false",
+    "0.6.0, true",
+    "0.7.0, false",
+    "0.7.0, true",
+    "0.8.0, false",
+    "0.8.0, true"
   })
-  void nodeAndProjection_continueWithTheDataOfARelease(
-      String release, int level, boolean rebuildsRows) throws Exception {
+  void nodeAndProjection_continueWithTheDataOfARelease(String release, boolean rebuildsRows)
+      throws Exception {
     unpack(release);
     if (rebuildsRows) {
       Files.move(directory.resolve("store/state"), directory.resolve("unused"));
     }
-    try (PurseNode node = start(directory, "")) {
+    assertContinuesWithItsProjection(directory);
+  }
+
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+  void nodeAndProjection_continue_afterAKillDuringTheRaise(String release, @TempDir Path images)
+      throws Exception {
+    unpack(release);
+
+    for (Path image :
+        Raise.crashImages(
+            directory, images, () -> start(directory, "raft-actors." + Raise.WATCHED))) {
+      assertContinuesWithItsProjection(image);
+    }
+  }
+
+  private static void assertContinuesWithItsProjection(Path sample) throws IOException {
+    try (PurseNode node = start(sample, "")) {
       assertThat(node.changes.count()).isEqualTo(5);
       node.countChanges();
       assertContinuesAfter(4, node);
       PATIENTLY.untilAsserted(() -> assertThat(node.changes.count()).isEqualTo(15));
-      assertThat(node.node.cluster().level()).isEqualTo(level);
     }
   }
 
   @ParameterizedTest
   @CsvSource({
-    "0.5.0, 6, backup, 2",
-    "0.5.0, 6, point, 4",
-    "0.6.0, 7, backup, 2",
-    "0.6.0, 7, point, 4",
-    "0.7.0, 8, backup, 2",
-    "0.7.0, 8, point, 4",
-    "0.8.0, 8, backup, 2",
-    "0.8.0, 8, point, 4"
+    "0.5.0, backup, 2",
+    "0.5.0, point, 4",
+    "0.6.0, backup, 2",
+    "0.6.0, point, 4",
+    "0.7.0, backup, 2",
+    "0.7.0, point, 4",
+    "0.8.0, backup, 2",
+    "0.8.0, point, 4"
   })
   void newCluster_continuesFromABackupOrRestorePointOfARelease(
-      String release, int level, String source, int payments) throws Exception {
+      String release, String source, int payments) throws Exception {
     unpack(release);
     Path backup = directory.resolve(source);
     if (source.equals("point")) {
@@ -83,7 +102,6 @@ class ReleasedRecordingTest {
     Restore.restore(backup, directory.resolve("restored/store"));
     try (PurseNode node = start(directory.resolve("restored"), "")) {
       assertContinuesAfter(payments, node);
-      assertThat(node.node.cluster().level()).isEqualTo(level);
     }
   }
 
@@ -122,6 +140,7 @@ class ReleasedRecordingTest {
     int next = payments + 1;
     assertThat(node.pay(next, Duration.ZERO)).isEqualTo(next);
     PATIENTLY.untilAsserted(() -> assertThat(node.payee()).isEqualTo(new Balance(next, next)));
+    Raise.assertHappens(node);
   }
 
   private void awaitPoint() {

@@ -11,14 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.cluster.Restore;
-import org.raftactors.examples.embedding.Tickets;
-import org.raftactors.state.DiskMachine;
-import org.raftactors.state.DiskState;
-import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** The rows and request ids of a release's state on disk remain. */
@@ -26,24 +19,6 @@ import org.raftactors.state.StateStore;
 class ReleasedRowsTest {
 
   @TempDir private Path directory = Path.of("");
-
-  /** A machine as users of release 0.3.0 have written it. It is never changed. */
-  private static final class Desks implements DiskMachine<Tickets.Take, Tickets.Last, Long> {
-    private static final Codec<Long> NUMBER = CborCodec.of(Long.class);
-
-    @Override
-    public Long apply(ApplyContext context, Tickets.Take take, DiskState state) {
-      Rows rows = state.of(take.desk());
-      long number = rows.get("last", NUMBER).orElse(0L) + 1;
-      rows.put("last", NUMBER, number);
-      return number;
-    }
-
-    @Override
-    public Long query(Tickets.Last last, DiskState state) {
-      return state.of(last.desk()).get("last", NUMBER).orElse(0L);
-    }
-  }
 
   @ParameterizedTest
   @CsvSource({
@@ -65,11 +40,28 @@ class ReleasedRowsTest {
     if (rebuildsRows) {
       Files.move(TicketNode.store(directory).resolve("state"), directory.resolve("unused"));
     }
-    try (TicketNode node = start()) {
+    assertGoesOn(directory);
+  }
+
+  @Tag("release")
+  @Tag("upgrades")
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+  void node_goesOn_afterAKillDuringTheRaise(String release, @TempDir Path images) throws Exception {
+    Zip.unpack(Files.newInputStream(Released.file("rows-data-" + release + ".zip")), directory);
+
+    for (Path image : Raise.crashImages(directory, images, () -> start(directory, Raise.WATCHED))) {
+      assertGoesOn(image);
+    }
+  }
+
+  private static void assertGoesOn(Path sample) throws Exception {
+    try (TicketNode node = start(sample, "")) {
       node.takeOnce("meat", "in-the-snapshot");
       node.takeOnce("meat", "in-the-log");
       assertThat(node.last("cheese")).isEqualTo(2);
       assertThat(node.take("meat")).isEqualTo(3);
+      Raise.assertHappens(node);
     }
   }
 
@@ -77,10 +69,11 @@ class ReleasedRowsTest {
   @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
   void newCluster_startsWithTheBackupOfARelease(String release) throws Exception {
     Restore.restore(Released.file("rows-backup-" + release), TicketNode.store(directory));
-    try (TicketNode node = start()) {
+    try (TicketNode node = start(directory, "")) {
       node.takeOnce("meat", "in-the-snapshot");
       assertThat(node.last("cheese")).isEqualTo(1);
       assertThat(node.take("meat")).isEqualTo(2);
+      Raise.assertHappens(node);
     }
   }
 
@@ -89,7 +82,7 @@ class ReleasedRowsTest {
   @EnabledIfSystemProperty(named = "released.write", matches = "[\\w.-]+")
   void nextRelease_isRecorded() throws Exception {
     String version = System.getProperty("released.write");
-    try (TicketNode node = start()) {
+    try (TicketNode node = start(directory, "")) {
       node.take("cheese");
       node.takeOnce("meat", "in-the-snapshot");
       node.backUp(Released.file("rows-backup-" + version));
@@ -99,7 +92,8 @@ class ReleasedRowsTest {
     Zip.pack(directory, Released.file("rows-data-" + version + ".zip"));
   }
 
-  private TicketNode start() throws Exception {
-    return new TicketNode(directory, system -> StateStore.get(system).recording(new Desks()));
+  private static TicketNode start(Path sample, String settings) throws Exception {
+    return new TicketNode(
+        sample, settings, system -> StateStore.get(system).recording(new Desks()));
   }
 }

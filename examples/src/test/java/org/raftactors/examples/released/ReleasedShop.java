@@ -24,6 +24,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.raftactors.cluster.NodeHealth;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
@@ -31,9 +32,9 @@ import org.raftactors.journal.query.javadsl.RaftReadJournal;
 
 /**
  * An application on the replicated journal, as users of release 0.3.0 have written it. It also runs
- * with the jars of that release, so it must use nothing that is newer.
+ * with the jars of the last release, so it must use nothing that is newer.
  */
-public final class ReleasedShop implements AutoCloseable {
+public final class ReleasedShop implements SampleNode {
 
   /** The only cart that keeps all its events. The others delete what a snapshot covers. */
   public static final String AUDITED = "audited";
@@ -49,6 +50,11 @@ public final class ReleasedShop implements AutoCloseable {
    * @param number of this node, from 1
    */
   public ReleasedShop(List<Integer> ports, int number, Path directory, boolean bootstrap) {
+    this(ports, number, directory, bootstrap, "");
+  }
+
+  /** Takes further settings below {@code raft-actors}. */
+  ReleasedShop(List<Integer> ports, int number, Path directory, boolean bootstrap, String more) {
     StringBuilder settings =
         new StringBuilder(
             """
@@ -57,8 +63,9 @@ public final class ReleasedShop implements AutoCloseable {
             pekko.cluster.downing-provider-class = org.apache.pekko.cluster.sbr.SplitBrainResolverProvider
             raft-actors.node { node-id = n%d, partitions = 2, bootstrap = %s }
             raft-actors.persistence.rocksdb.store.directory = "%s"
+            raft-actors { %s }
             """
-                .formatted(ports.get(number - 1), number, bootstrap, directory));
+                .formatted(ports.get(number - 1), number, bootstrap, directory, more));
     if (number == 1) { // After a slow restart, it would otherwise form a second Pekko cluster.
       settings.append("pekko.cluster.seed-node-timeout = 5m\n");
     }
@@ -114,6 +121,11 @@ public final class ReleasedShop implements AutoCloseable {
     long number = lease.grantNumber().orElseThrow();
     get(lease.release());
     return number;
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return RaftNode.get(Adapter.toTyped(system)).cluster();
   }
 
   @Override

@@ -20,13 +20,14 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
-final class TicketNode implements AutoCloseable {
+final class TicketNode implements SampleNode {
 
   /** A busy machine takes its time until a partition has a leader. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
@@ -36,11 +37,17 @@ final class TicketNode implements AutoCloseable {
   private final RaftClient<Tickets.Take, Tickets.Last, Long> client;
 
   TicketNode(Path directory) throws Exception {
-    this(directory, any -> partition -> new Tickets());
+    this(directory, "");
   }
 
+  TicketNode(Path directory, String moreSettings) throws Exception {
+    this(directory, moreSettings, any -> partition -> new Tickets());
+  }
+
+  /** Starts the node, with further settings below {@code raft-actors}. */
   TicketNode(
       Path directory,
+      String moreSettings,
       Function<ActorSystem<?>, StateMachineFactory<Tickets.Take, Tickets.Last, Long>> machines)
       throws Exception {
     int port = FreePorts.one();
@@ -50,8 +57,9 @@ final class TicketNode implements AutoCloseable {
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
                 raft-actors.node { node-id = "n1", initial-nodes = ["n1@127.0.0.1:%d"], partitions = 2 }
                 raft-actors.persistence.rocksdb.store.directory = "%s"
+                raft-actors { %s }
                 """
-                    .formatted(port, port, store(directory)))
+                    .formatted(port, port, store(directory), moreSettings))
             .withFallback(ConfigFactory.load());
     system = ActorSystem.create(Behaviors.empty(), "tickets", config.resolve());
     node = RaftNode.get(system);
@@ -99,6 +107,11 @@ final class TicketNode implements AutoCloseable {
     try (InputStream backup = node.backup(Duration.ofSeconds(30))) {
       BackupFile.write(backup, file);
     }
+  }
+
+  @Override
+  public RaftCluster cluster() {
+    return node.cluster();
   }
 
   @Override

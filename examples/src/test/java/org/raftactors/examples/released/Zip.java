@@ -41,7 +41,7 @@ final class Zip {
     }
   }
 
-  private static boolean hasData(Path file) {
+  static boolean hasData(Path file) {
     return !WITHOUT_DATA.contains(String.valueOf(file.getFileName()));
   }
 }
