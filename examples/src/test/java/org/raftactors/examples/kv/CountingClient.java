@@ -20,8 +20,8 @@ import org.raftactors.cluster.RequestId;
 
 /**
  * A client without a replica that keeps incrementing a counter, and checks each sum. It also runs
- * with the classes of an earlier release. {@code /count} and {@code /stop} answer with the number
- * of increments, and {@code /raise/LEVEL} requests a format level.
+ * with the classes of the last release. {@code /count} and {@code /stop} answer with the number of
+ * increments.
  */
 public final class CountingClient {
 
@@ -87,8 +87,6 @@ public final class CountingClient {
     String[] path = exchange.getRequestURI().getPath().split("/", -1);
     CompletableFuture<?> answer =
         switch (path[1]) {
-          case "raise" ->
-              client.requestLevel(Integer.parseInt(path[2]), PATIENCE).toCompletableFuture();
           case "stop" -> {
             stopping = true;
             yield total;

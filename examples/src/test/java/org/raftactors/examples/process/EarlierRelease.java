@@ -25,27 +25,13 @@ import org.raftactors.fixtures.Installed;
  */
 enum EarlierRelease {
   /** Release 0.1.0. */
-  FIRST("906509b", 0),
-  /** Release 0.2.0. */
-  SECOND("c94e696", 3),
-
-  /** Release 0.3.0. */
-  THIRD("51f82619", 4),
-
-  /** Release 0.4.0. */
-  FOURTH("64026246", 5),
-
-  /** Release 0.5.0. */
-  FIFTH("f7988e6d", 6),
+  FIRST("906509b"),
 
   /** Release 0.6.0. */
-  SIXTH("71d54452", 7),
+  SIXTH("71d54452"),
 
-  /** Release 0.7.0. */
-  SEVENTH("7385f2e0a", 8),
-
-  /** Release 0.8.0. */
-  EIGHTH("af206c722", 8);
+  /** Release 0.8.0, which is the only release that a node can run beside. */
+  EIGHTH("af206c722");
 
   /** A service that records needs only these modules. */
   private static final List<String> CORE =
@@ -81,16 +67,9 @@ enum EarlierRelease {
       """;
 
   private final String commit;
-  private final int level;
 
-  EarlierRelease(String commit, int level) {
+  EarlierRelease(String commit) {
     this.commit = commit;
-    this.level = level;
-  }
-
-  /** The newest format level that its nodes read. */
-  int level() {
-    return level;
   }
 
   private Path root() {

@@ -253,6 +253,17 @@ final class ProcessCluster
             });
   }
 
+  /** Waits until each of these nodes knows that the cluster has today's format level. */
+  void awaitLevel(List<NodeProcess> asked) {
+    for (NodeProcess node : asked) {
+      awaiting("the level on " + node)
+          .untilAsserted(
+              () ->
+                  assertThat(Admin.at(List.of(node), 0, "nodes"))
+                      .contains("level of the cluster: " + RollingUpgrade.LEVEL));
+    }
+  }
+
   /** A linearizable read. It is retried while it is refused, as during an election. */
   Reply read(NodeProcess node, String key) {
     return awaiting("an answer to the read of " + key)

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.raftactors.fixtures.Installed;
 class ReleasedClusterIT {
 
   private static final Path RELEASED = Path.of("src/test/resources/released");
+  private static final List<String> AT_LEVEL_8 = List.of("0.7.0", "0.8.0");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -50,11 +52,46 @@ class ReleasedClusterIT {
   @ParameterizedTest
   @MethodSource("releases")
   void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease(String release) throws Exception {
+    assertContents(release, prepare(unpack(release), 3));
+  }
+
+  /** Each kill strikes all nodes that run, and the next start goes on from what it has left. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void cluster_hasAllKeysAndRequestIds_afterKillsDuringTheRaise(String release) throws Exception {
+    Path data = unpack(release);
+    List<NodeProcess> nodes = prepare(data, 3);
+
+    if (!AT_LEVEL_8.contains(release)) {
+      Map<String, String> before = FileHashes.of(data);
+      List<NodeProcess> majority = nodes.subList(0, 2);
+      start(majority);
+      for (NodeProcess node : majority) {
+        awaiting(node + " waits").until(() -> node.output().contains("It waits for [n3]"));
+      }
+      kill(majority);
+      assertThat(FileHashes.of(data)).isEqualTo(before);
+    }
+
+    start(nodes);
+    awaiting("the first node opens its store")
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> nodes.stream().anyMatch(it -> Files.exists(data.resolve(it.id(), "LEVEL-8"))));
+    kill(nodes);
+
+    start(nodes);
+    cluster.awaitLevel(nodes.subList(0, 1));
+    kill(nodes);
+
+    assertContents(release, nodes);
+  }
+
+  private Path unpack(String release) throws IOException, InterruptedException {
     Installed.program("tar");
     Path data = Files.createDirectories(cluster.file("data"));
     String archive = RELEASED.resolve("kv-cluster-" + release + ".tar.gz").toString();
     assertThat(Programs.run("tar", "-xzf", archive, "-C", data.toString()).status()).isZero();
-    assertContents(release, start(data, 3));
+    return data;
   }
 
   @ParameterizedTest
@@ -62,10 +99,10 @@ class ReleasedClusterIT {
   void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease(String release) throws Exception {
     Path data = cluster.file("data");
     Restore.restore(RELEASED.resolve("kv-backup-" + release), data.resolve("n1"));
-    assertContents(release, start(data, 1));
+    assertContents(release, prepare(data, 1));
   }
 
-  private List<NodeProcess> start(Path data, int count) throws IOException {
+  private List<NodeProcess> prepare(Path data, int count) {
     String host = cluster.node(1).host();
     String seeds =
         IntStream.rangeClosed(1, count)
@@ -90,13 +127,25 @@ class ReleasedClusterIT {
               "--data-dir",
               data.resolve(id).toString());
       nodes.add(cluster.process(id, host, httpPort, arguments, "released-" + id));
-      nodes.get(i - 1).start();
     }
-    nodes.forEach(cluster::awaitReady);
     return nodes;
   }
 
+  private static void start(List<NodeProcess> nodes) throws IOException {
+    for (NodeProcess node : nodes) {
+      node.start();
+    }
+  }
+
+  private static void kill(List<NodeProcess> nodes) throws InterruptedException {
+    for (NodeProcess node : nodes) {
+      node.kill();
+    }
+  }
+
   private void assertContents(String release, List<NodeProcess> nodes) throws IOException {
+    start(nodes);
+    nodes.forEach(cluster::awaitReady);
     JsonNode expected =
         JSON.readTree(RELEASED.resolve("kv-contents-" + release + ".json").toFile());
     int turn = 0;
@@ -125,6 +174,7 @@ class ReleasedClusterIT {
         .map(partition -> partition.get("id"))
         .containsExactlyElementsOf(
             expected.get("partitions").valueStream().map(each -> each.get(0)).toList());
+    cluster.awaitLevel(nodes);
   }
 
   private String read(NodeProcess node, String key) {

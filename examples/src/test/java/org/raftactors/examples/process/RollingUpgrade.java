@@ -18,74 +18,65 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
- * Upgrades the key-value nodes of an earlier release under load, as the manual says, and takes
- * nodes back on the way.
+ * Upgrades the key-value nodes of the last release under load, as the manual says, and takes nodes
+ * back on the way.
  *
  * <p>{@link UpgradeOfStateInMemoryIT} and {@link UpgradeOfStateOnDiskIT} share the work. Together,
- * they take each release through all six changes that a node can make beside two other nodes. From
- * 0.4.0 on, one of them adds a client and an archive, and they take turns at that.
+ * they make all six changes that a node can make beside two other nodes.
  */
 final class RollingUpgrade {
 
   static final Path NEW = Path.of("bin", "kv-node");
-  static final int NEW_LEVEL = 8;
+
+  /** The format level of both releases. */
+  static final int LEVEL = 8;
+
+  private static final EarlierRelease OLD = EarlierRelease.EIGHTH;
 
   /** Between two writes through a node. The test is long, and each write is read back. */
   static final Duration PAUSE = Duration.ofMillis(150);
 
   /**
-   * Each step names the node that changes to the other release. In all lists of steps, a node is
+   * Each step names the node that changes to the other release. In both lists of steps, a node is
    * upgraded beside two old nodes, beside an old and a new node, and beside two new nodes. In this
-   * list, a node also goes back beside each of these combinations.
+   * list, a node also goes back beside an old and a new node.
    */
-  static final List<Integer> BACK_BESIDE_ALL = List.of(1, 1, 2, 3, 2, 1, 2, 3, 3);
-
-  /** A node goes back beside an old and a new node. */
   static final List<Integer> BACK_BESIDE_BOTH_RELEASES = List.of(1, 2, 1, 3, 1);
 
   /** A node goes back beside two old nodes, and another node beside two new nodes. */
-  static final List<Integer> BACK_BESIDE_ONE_RELEASE = List.of(1, 1, 2, 3, 1, 3, 3);
+  private static final List<Integer> BACK_BESIDE_ONE_RELEASE = List.of(1, 1, 2, 3, 1, 3, 3);
 
   private final ProcessCluster cluster;
-  private final EarlierRelease release;
   private final String kind;
   private final Services services;
   private final Set<NodeProcess> upgraded = new HashSet<>();
-  private final Set<String> excusedErrors = new HashSet<>();
   private int adds;
 
   /** Takes the {@code cluster-kind}, which is empty for state in memory. */
-  RollingUpgrade(ProcessCluster cluster, EarlierRelease release, String kind) {
+  RollingUpgrade(ProcessCluster cluster, String kind) {
     this.cluster = cluster;
-    this.release = release;
     this.kind = kind;
     this.services = new Services(cluster);
   }
 
-  /** Takes the steps while callers write through all nodes. */
-  void run(List<Integer> steps) throws Exception {
+  /** Upgrades the nodes while callers write through all nodes. */
+  void run() throws Exception {
     startOldNodes();
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
       load.awaitProgress(cluster.nodes(), 10);
-      for (int number : order(steps)) {
+      for (int number : BACK_BESIDE_ONE_RELEASE) {
         step(number, load);
       }
-      if (release != EarlierRelease.FIRST) {
-        assertAddsApplyOnce();
-        assertAddsApplyOnce();
-      } else {
-        assertDrain();
-      }
+      assertAddsApplyOnce();
+      assertDrain();
       load.awaitProgress(cluster.nodes(), 10);
       attempts = load.stop();
     }
     assertNoLossAndNoError(attempts, adds);
   }
 
-  /**
-   * Also has a log archive and an old client without a replica, and raises the level at the end.
-   */
+  /** Also has a log archive and an old client without a replica. */
   void runWithClientAndArchive() throws Exception {
     Path archive = Files.createDirectories(cluster.file("archive"));
     startOldNodes(
@@ -93,19 +84,12 @@ final class RollingUpgrade {
     NodeProcess client = startClient();
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
-      for (int number : order(BACK_BESIDE_BOTH_RELEASES)) {
+      for (int number : BACK_BESIDE_BOTH_RELEASES) {
         awaitProgress(client, archive);
-        if (release.level() < NEW_LEVEL) {
-          assertThat(services.ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
-        }
         step(number, load);
       }
-      if (release.level() < NEW_LEVEL) {
-        raiseLevel();
-      }
-      awaiting("the new level in the table")
-          .untilAsserted(
-              () -> assertThat(admin(0, "nodes")).contains("level of the cluster: " + NEW_LEVEL));
+      admin(
+          0, "raise-level", "" + LEVEL); // Scripts that were written for an upgrade go on working.
       assertAddsApplyOnce();
       awaitProgress(client, archive);
       load.awaitProgress(cluster.nodes(), 10);
@@ -129,26 +113,10 @@ final class RollingUpgrade {
       all.add("-Draft-actors.node.cluster-kind=" + kind);
     }
     for (NodeProcess node : cluster.nodes()) {
-      node.install(release.script());
+      node.install(OLD.script());
       node.javaOptions(all.toArray(String[]::new));
     }
     cluster.startAll();
-  }
-
-  /** The nodes take turns from release to release, so that each node has each part in the steps. */
-  private List<Integer> order(List<Integer> steps) {
-    return steps.stream().map(number -> (number - 1 + release.level()) % 3 + 1).toList();
-  }
-
-  private void raiseLevel() {
-    // From 0.6.0 on, a cluster begins at its release's level. Before, the archive has raised it.
-    int level = release.compareTo(EarlierRelease.SIXTH) >= 0 ? release.level() : 5;
-    awaiting("the hint at the new level")
-        .untilAsserted(
-            () ->
-                assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
-                    .contains("is at format level " + level, "raise-level " + NEW_LEVEL));
-    awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
   }
 
   private NodeProcess startClient() throws Exception {
@@ -158,7 +126,7 @@ final class RollingUpgrade {
       arguments.add("n%d@%s:%d".formatted(number, ProcessCluster.HOST, cluster.port(number)));
     }
     NodeProcess client = cluster.process("client", ProcessCluster.HOST, http, arguments, "client");
-    String classPath = "target/test-classes:" + release.classPath() + ":" + release.examples();
+    String classPath = "target/test-classes:" + OLD.classPath() + ":" + OLD.examples();
     client.install(services.script("client", classPath, CountingClient.class));
     client.start();
     return client;
@@ -180,48 +148,18 @@ final class RollingUpgrade {
   }
 
   private void step(int number, Workload load) throws Exception {
-    // A request id raises the level once all nodes are upgraded, which ends the way back.
-    if (release != EarlierRelease.FIRST && upgraded.size() < 3) {
-      assertAddsApplyOnce();
-    }
+    assertAddsApplyOnce();
     exchange(number, load);
-    assertLevels();
-    // Nodes cannot tell releases of one level apart, so those must read all that they are sent.
-    if (!upgraded.contains(cluster.node(number)) && release.level() < NEW_LEVEL) {
-      excuseMessagesForTheFormerProcess(cluster.node(number), load);
-    }
+    cluster.awaitLevel(cluster.nodes());
   }
 
   private void assertNoLossAndNoError(List<Attempt> attempts, int otherWrites) throws IOException {
-    System.err.println(release + ": " + Verdict.check(cluster, attempts, otherWrites));
+    System.err.println(Verdict.check(cluster, attempts, otherWrites));
     for (NodeProcess node : cluster.nodes()) {
       assertThat(node.output().lines().filter(line -> line.contains(" ERROR ")))
           .as("the errors of %s", node)
-          .isSubsetOf(excusedErrors);
+          .isEmpty();
     }
-  }
-
-  /**
-   * Until the other nodes have heard a node that has gone back, they take it for its former
-   * process, and may send it messages that it cannot read. After that, no such message is excused.
-   */
-  private void excuseMessagesForTheFormerProcess(NodeProcess back, Workload load) throws Exception {
-    for (NodeProcess node : upgraded) {
-      awaiting(node + " hears the release of " + back)
-          .untilAsserted(
-              () ->
-                  assertThat(Admin.at(List.of(node), 0, "nodes"))
-                      .containsPattern(rowOf(back, release.level())));
-    }
-    load.awaitProgress(cluster.nodes(), 5);
-    back.output()
-        .lines()
-        .filter(line -> line.contains("Failed to deserialize message"))
-        .forEach(excusedErrors::add);
-  }
-
-  private static String rowOf(NodeProcess node, int level) {
-    return "%s +\\S+ +up +%d ".formatted(node, level);
   }
 
   private void exchange(int number, Workload load) throws Exception {
@@ -239,11 +177,7 @@ final class RollingUpgrade {
     } else {
       assertThat(admin(1, "ready", "--without", others.get(0).id())).isNotEmpty();
       upgraded.remove(node);
-      if (release == EarlierRelease.FIRST) {
-        Path data = cluster.dataDir(number);
-        Files.move(data.resolve("snapshots"), Path.of(data + "-snapshots"));
-      }
-      node.install(release.script());
+      node.install(OLD.script());
     }
     node.start();
     cluster.awaitReady(node);
@@ -266,50 +200,6 @@ final class RollingUpgrade {
     }
   }
 
-  /** The table names each node's release, and a drain is refused as long as a node runs 0.1.0. */
-  private void assertLevels() throws InterruptedException {
-    if (upgraded.isEmpty()) {
-      return;
-    }
-    for (NodeProcess node : cluster.nodes()) {
-      String row = rowOf(node, upgraded.contains(node) ? NEW_LEVEL : release.level());
-      awaiting("the level of " + node)
-          .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
-    }
-    List<NodeProcess> old =
-        cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
-    if (!old.isEmpty() && release != EarlierRelease.FIRST && release.level() < NEW_LEVEL) {
-      for (NodeProcess node : upgraded) {
-        awaiting("a refusal of the new level")
-            .untilAsserted(
-                () -> {
-                  assertThat(Admin.at(List.of(node), 0, "nodes"))
-                      .containsPattern(rowOf(old.get(0), release.level()));
-                  assertThat(Admin.at(List.of(node), 1, "raise-level", "" + NEW_LEVEL))
-                      .contains("node " + old.get(0) + " reads up to " + release.level());
-                });
-      }
-    }
-    if (!old.isEmpty() && release == EarlierRelease.FIRST) {
-      awaiting("a refusal that names " + old)
-          .untilAsserted(
-              () -> assertThat(admin(1, "drain", "n2")).contains("Nodes to upgrade: " + old));
-      awaiting("an addition is refused")
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          cluster
-                              .client
-                              .post(
-                                  upgraded.iterator().next(),
-                                  "/kv/n/add",
-                                  "{\"by\":1}",
-                                  Map.of("Idempotency-Key", "n"))
-                              .body())
-                      .contains("upgrade-required"));
-    }
-  }
-
   private void assertDrain() throws InterruptedException {
     NodeProcess drained = cluster.awaitLeader(cluster.nodes(), 1);
     assertThat(admin(0, "drain", drained.id(), "--wait", "60"))
@@ -323,7 +213,7 @@ final class RollingUpgrade {
                             cluster.client.get(node, "/health/leader?partition=1").status() == 200)
                     .hasSize(1)
                     .doesNotContain(drained));
-    assertThat(admin(0, "nodes")).contains("drained", "level of the cluster: 0");
+    assertThat(admin(0, "nodes")).contains("drained", "level of the cluster: " + LEVEL);
     assertThat(admin(1, "ready", "--without", "n9", "--wait", "600"))
         .contains("there is no node n9");
     assertThat(cluster.client.get(drained, "/cluster/ready?without=n1&without=n2").status())

@@ -8,8 +8,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.examples.released.PurseNode;
 
 /** All nodes of a service that records are upgraded under load, and then all of them go back. */
@@ -19,25 +17,13 @@ class UpgradeIT {
 
   private final Services services = new Services(cluster);
 
+  /** The projection runs on n1, so each release continues from an offset of the other release. */
   @Tag("long")
   @Test
   void recordingService_losesNothing_whileAllItsNodesAreUpgradedAndGoBack() throws Exception {
-    upgradeARecordingServiceAndGoBack(EarlierRelease.EIGHTH);
-  }
-
-  @Tag("release")
-  @Tag("upgrades")
-  @ParameterizedTest
-  @EnumSource(names = {"FIFTH", "SIXTH"})
-  void serviceOfAnOlderRelease_losesNothing_whileAllItsNodesAreUpgradedAndGoBack(
-      EarlierRelease release) throws Exception {
-    upgradeARecordingServiceAndGoBack(release);
-  }
-
-  /** The projection runs on n1, so each release continues from an offset of the other release. */
-  private void upgradeARecordingServiceAndGoBack(EarlierRelease release) throws Exception {
     Path old =
-        services.script("old", "target/test-classes:" + release.coreClassPath(), PurseNode.class);
+        services.script(
+            "old", "target/test-classes:" + EarlierRelease.EIGHTH.coreClassPath(), PurseNode.class);
     Path current =
         services.script("current", System.getProperty("java.class.path"), PurseNode.class);
     List<NodeProcess> members = services.start(old);
@@ -52,7 +38,7 @@ class UpgradeIT {
           cluster.awaitReady(member);
           load.awaitProgress();
         }
-        assertThat(services.ask(members.get(0), "/level")).isEqualTo("" + release.level());
+        assertThat(services.ask(members.get(0), "/level")).isEqualTo("" + RollingUpgrade.LEVEL);
       }
       paid = load.stop();
     }

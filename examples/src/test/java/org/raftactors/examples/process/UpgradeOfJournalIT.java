@@ -7,12 +7,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The members of a replicated journal of each release are upgraded under load, and one goes back.
+ * The members of a replicated journal of the last release are upgraded under load, and one goes
+ * back.
  */
 @Tag("release")
 @Tag("upgrades")
@@ -22,13 +22,11 @@ class UpgradeOfJournalIT {
 
   private final Services services = new Services(cluster);
 
-  @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"FIRST", "SECOND"})
-  void journal_losesNoEvent_whileItIsUpgraded(EarlierRelease release) throws Exception {
+  @Test
+  void journal_losesNoEvent_whileItIsUpgraded() throws Exception {
     Path old =
-        services.script("old", "target/test-classes:" + release.classPath(), ShopMember.class);
+        services.script(
+            "old", "target/test-classes:" + EarlierRelease.EIGHTH.classPath(), ShopMember.class);
     Path current =
         services.script("current", System.getProperty("java.class.path"), ShopMember.class);
     List<NodeProcess> members = services.start(old);
