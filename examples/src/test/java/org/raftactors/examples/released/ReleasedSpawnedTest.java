@@ -39,7 +39,7 @@ class ReleasedSpawnedTest {
   void groups_continueWithTheDataOfARelease(String release) throws IOException {
     Zip.unpack(Files.newInputStream(file("groups", release)), directory);
 
-    assertGroupsGoOn();
+    assertGroupsGoOn(release);
   }
 
   @Tag("release")
@@ -50,15 +50,20 @@ class ReleasedSpawnedTest {
     Zip.unpack(Files.newInputStream(file("groups", release)), directory);
     Files.move(directory.resolve("store/state"), directory.resolve("unused"));
 
-    assertGroupsGoOn();
+    assertGroupsGoOn(release);
   }
 
-  private void assertGroupsGoOn() throws IOException {
+  private void assertGroupsGoOn(String release) throws IOException {
     try (SpawnedGroups groups = new SpawnedGroups(directory)) {
       long paid = groups.payments.assertHoldsRounds(2);
       assertThat(groups.payments.balance(HeapPayments.PAYER).inFlight()).isEqualTo(paid);
       assertThat(groups.takeOnce("in-the-snapshot")).isEqualTo(1);
-      assertThat(groups.takeOnce("in-the-log")).isEqualTo(2);
+      if (release.equals("0.3.0") || release.equals("0.4.0")) {
+        // A bare command's result is in no log, and rows that have the command do not run it again.
+        assertThat(groups.isApplied("in-the-log")).isTrue();
+      } else {
+        assertThat(groups.takeOnce("in-the-log")).isEqualTo(2);
+      }
       assertThat(groups.takeOnce("new")).isEqualTo(3);
     }
   }

@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
+import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftGroup;
@@ -58,8 +61,19 @@ final class SpawnedGroups implements AutoCloseable {
 
   /** Returns the number that the first attempt with this id has taken. */
   long takeOnce(String id) {
-    return HeapPayments.committed(
-        desks.proposeOnce(new Tickets.Take("meat"), RequestId.of(id, "meat".getBytes(UTF_8))));
+    return HeapPayments.committed(attempt(id));
+  }
+
+  /** Tells whether a retry is known to be applied, which a lost result also shows. */
+  boolean isApplied(String id) {
+    ProposalResult<Long> outcome = done(attempt(id));
+    return outcome instanceof ProposalResult.Committed
+        || (outcome instanceof ProposalResult.Unknown<Long> unknown
+            && unknown.reason() == UnknownReason.RESULT_LOST);
+  }
+
+  private CompletionStage<ProposalResult<Long>> attempt(String id) {
+    return desks.proposeOnce(new Tickets.Take("meat"), RequestId.of(id, "meat".getBytes(UTF_8)));
   }
 
   @Override
