@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -352,6 +353,7 @@ class PeersTest {
   }
 
   @Test
+  @DisplayName("114: an entry is sent only to a release that can execute it")
   void entries_goToEveryReplica_unlessItsReleaseIsUnsupported() {
     LogEntry entry = new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.EMPTY);
     RaftMessage append = new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0);

@@ -411,7 +411,7 @@ final class Entering {
     if (level < FormatLevel.BASE) {
       return List.of(
           new BootstrapOutput.Refuse(
-              "the cluster of node %s has format level %s, and this release joins only at level %s. Upgrade all nodes to 0.8.0, run `raft-admin raise-level 8`, and start this node again"
+              "the cluster of node %s has format level %s, and this release runs only at level %s. The cluster already lists this node as a member. Upgrade all nodes to 0.8.0, run `raft-admin raise-level 8`, and start this node again. Or remove it with `raft-admin leave`"
                   .formatted(answer.from(), level, FormatLevel.BASE)));
     }
     Optional<RosterNode> wrong =
