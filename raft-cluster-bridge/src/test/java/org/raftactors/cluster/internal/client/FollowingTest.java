@@ -46,7 +46,6 @@ import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.cluster.internal.map.system.ReplicaRole;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
@@ -93,7 +92,7 @@ class FollowingTest implements Routes {
   void proposals_keepTheirOrder_overASplitAndAMerge() {
     propose(1);
     ProposeBatch sent = next(first, ProposeBatch.class);
-    assertThat(sent.generation()).as("below the level").isEqualTo(Fence.UNFENCED);
+    assertThat(sent.generation()).isEqualTo(1);
     propose(2);
     publish(PARENT, CHILD);
     propose(3);
