@@ -15,6 +15,8 @@ options_file="$bin/lib/java-options"
 java_found=
 # The JVM options that every node needs, as a list of words.
 required_options="$(grep '^-' "$project/examples/deploy/jvm.options" | tr -s '\r\n' ' ')"
+# Those of them that every program needs, because they allow the native code of RocksDB and Pekko's use of Unsafe.
+permissions="$(grep '^--' "$project/examples/deploy/jvm.options" | tr -s '\r\n' ' ')"
 
 fail() {
   echo "$(basename "$0"): $*" >&2
@@ -159,6 +161,6 @@ run_program() {
   # The image lists its jars for its class archive, because the order of a wildcard depends on the file system.
   local libraries="$target/lib/*"
   [ ! -r "$target/libraries" ] || libraries="$(<"$target/libraries")"
-  # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$options_file" ${JAVA_OPTS:-} -cp "$(own_jar):$libraries${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
+  # shellcheck disable=SC2086 # Both variables are lists of words.
+  exec "$java" "@$options_file" $permissions ${JAVA_OPTS:-} -cp "$(own_jar):$libraries${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
 }

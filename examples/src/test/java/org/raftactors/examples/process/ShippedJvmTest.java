@@ -137,7 +137,7 @@ class ShippedJvmTest {
         java,
         """
         #!/bin/sh
-        echo 'java.specification.version = 17'
+        echo 'java.specification.version = 25'
         echo "$@"
         env | grep -E '^(%s)='
         """

@@ -52,7 +52,6 @@ class LimitsPageTest {
       | What | Limit | Beyond the limit |
       |---|---|---|
       | Size of a command or query | {raft-actors.partition.max-entry-bytes} (`max-entry-bytes`), which can be raised to {PayloadLimit#MAX_BYTES bytes} | The request is rejected with `TOO_LARGE`. |
-      | Size of a command while a node runs release 0.1.0 | 252 KiB, which fits one frame of Pekko's remoting | The command is rejected with `TOO_LARGE`. Larger results do not reach that node. |
       | Size of a result that goes to another node | {PayloadLimit#MAX_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
       | Size of a result that stays in its process, and of a value in `Propose` or `Read` | a sixteenth of the heap, but at least {PayloadLimit#MAX_BYTES bytes} | A write gets `RESULT_LOST`, a read gets `answer-too-large`, and `Propose.of` and `Read.of` throw. |
       | Large results on their way to other nodes | the [share](#the-heap) `large_results`; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |

@@ -74,7 +74,7 @@ public final class WebServer implements AutoCloseable {
   private static final WebPolicy USUAL = new WebPolicy() {};
   private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
   private static final DateTimeFormatter DATE =
-      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
   private static final WebReply LATE =
       WebReply.of(400, "The request is not valid: the body did not arrive in time.");

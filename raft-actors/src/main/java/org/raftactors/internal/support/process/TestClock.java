@@ -16,6 +16,7 @@ import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import scala.concurrent.ExecutionContext;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
@@ -211,6 +212,8 @@ public final class TestClock {
           }
         };
     Duration delay = millis > 0 ? Duration.ofMillis(millis) : Duration.ofNanos(1);
-    return system.scheduler().scheduleOnce(delay, once, system.dispatcher());
+    return system
+        .scheduler()
+        .scheduleOnce(delay, once, ExecutionContext.fromExecutor(Runnable::run));
   }
 }
