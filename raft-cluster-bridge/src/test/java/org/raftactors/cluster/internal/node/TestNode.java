@@ -136,7 +136,11 @@ public final class TestNode {
             gaveWay::complete,
             by -> {},
             System.nanoTime());
-    var upgrade = new UpgradeWait(system, settings, setup.addresses(), state);
+    spawn(setup);
+  }
+
+  private void spawn(NodeSetup setup) {
+    var upgrade = new UpgradeWait(system, setup.settings(), setup.addresses(), state);
     Behavior<NodeCommand> actor =
         Behaviors.intercept(HelloCount::new, NodeActor.create(setup, upgrade));
     system.systemActorOf(actor, Addresses.NODE, Props.empty());

@@ -75,7 +75,7 @@ class UpgradeCheckTest {
   }
 
   @Test
-  void node_waitsForEveryMember_andNotOnlyForAMajority() {
+  void node_waitsForEveryMember() {
     check.heard(waiting("n2", 5));
     check.heard(new Upgrading("another cluster", "n3", "", 5, true));
     assertThat(check.waitsFor()).contains("It waits for [n3]");

@@ -37,7 +37,7 @@ class RollingRestartTest {
   private static final NodeId THIRD = new NodeId("n3");
 
   @Test
-  void cluster_knowsWhoMayStop_andIgnoresANodeOfAnOldRelease(@TempDir Path directory) {
+  void cluster_knowsWhoMayStopAndIgnoresAnOldRelease(@TempDir Path directory) {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       RealCluster.Running first = cluster.up("n1");
       RaftCluster operator = first.node().cluster();

@@ -176,7 +176,7 @@ final class Prober extends AbstractBehavior<Object> {
           hurry();
         }
       }
-      case STOP -> throw new IllegalStateException("a stop is handled before the other signals");
+      default -> throw new IllegalStateException("a stop is handled before the other signals");
     }
   }
 

@@ -128,7 +128,7 @@ class BackgroundStartsTest {
   }
 
   @Test
-  void partitionsWithData_hurry_becauseTheyMayHaveCalls() {
+  void partitionsWithData_hurry_whenTheyMayHaveCalls() {
 
     assertThat(startedIn(1, 0)).hasSize(20).containsAll(WITH_DATA);
   }

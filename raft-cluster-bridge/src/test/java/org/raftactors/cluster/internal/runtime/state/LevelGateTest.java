@@ -40,7 +40,7 @@ class LevelGateTest {
   }
 
   @Test
-  void baseLevel_isReached_althoughANodeIsSilentAndHasNoAddress() {
+  void baseLevel_isReached_whileANodeIsSilentAndHasNoAddress() {
     map = map.with(map.nodes().get(1).at("", 0, 0));
     raise(FormatLevel.BASE);
     assertThat(map.isCurrent()).isTrue();
@@ -65,7 +65,7 @@ class LevelGateTest {
   }
 
   @Test
-  void nodeThatHasGoneBack_preventsTheNextLevel_whateverTheMapSays() {
+  void nodeThatHasGoneBack_preventsTheNextLevel_whenTheMapStillHasIt() {
     gate.heard(N1, NEXT);
     map = map.with(map.nodes().get(1).at("h2", 2, NEXT));
     assertThat(gate.refusal(map, NEXT)).isEmpty();

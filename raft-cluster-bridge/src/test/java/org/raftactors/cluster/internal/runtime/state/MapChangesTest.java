@@ -66,7 +66,7 @@ class MapChangesTest {
   }
 
   @Test
-  void change_waitsUntilTheLevelIsRaised_andTheRaiseDoesNot() {
+  void change_waits_untilTheLevelIsRaised() {
     ClusterMap old = new Fleet(1, "a").map.withLevel(2).withVersion(1);
     state.follow(old);
     var client = new ClientEngine(kit.system(), settings.client(), new ToTheLeader(), 10_000);
