@@ -207,6 +207,7 @@ final class Measurements {
         nanos.getValueAtPercentile(99) / 1e6);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
   private static String line(String kind, String format, Object... values) {
     return "{\"kind\": \"" + kind + "\", " + String.format(Locale.ROOT, format, values) + "}";
   }
