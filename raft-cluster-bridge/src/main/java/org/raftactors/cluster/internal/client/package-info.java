@@ -6,6 +6,10 @@
  * runner of projections ({@code projection}), and the connections of a {@code RaftGroup} ({@code
  * group}).
  *
+ * <p>Plain writes have a pipeline of their own, because the other one would give them a session.
+ * Every replica keeps the number and the result of each write of a session, on a bounded part of
+ * its heap. The journal needs neither, and would lose about a tenth of its rate under full load.
+ *
  * <p>It may use the layers {@code map} and {@code support}, and the API.
  */
 @InternalApi
