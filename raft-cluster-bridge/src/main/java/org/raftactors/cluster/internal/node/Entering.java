@@ -57,6 +57,9 @@ final class Entering {
   /** Requests to join after which each further request also has remoting connect anew. */
   private static final int RECONNECT_AFTER = 8;
 
+  /** Only the text of a refusal shows that its sender is not in the expected cluster. */
+  private static final String OF_ANOTHER_CLUSTER = " belong to cluster ";
+
   private final ActorContext<NodeCommand> context;
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Entering.class));
   private final NodeSetup setup;
@@ -444,7 +447,8 @@ final class Entering {
   /** A contact may be a node of another cluster, whose refusal must not end the search. */
   boolean isFinalRefusal(NodeCommand.JoinAnswer answer) {
     boolean mayBeForeign = answer.reason().equals(Optional.of(JoinRefusal.OTHER.name()));
-    return answer.refused() && !(mayBeForeign && discovery.isOn());
+    boolean isNotChosen = mustChoose() && answer.text().contains(OF_ANOTHER_CLUSTER);
+    return answer.refused() && !(mayBeForeign && (discovery.isOn() || isNotChosen));
   }
 
   /** Returns the reason why the node will never be taken in. */

@@ -8,6 +8,7 @@ import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,7 +212,8 @@ class BackupAndRestoreTest {
       Path file = restored("n1").resolve("backup");
       byte[] good = Files.readAllBytes(file);
       byte[] bad = good.clone();
-      bad[bad.length - 120] ^= 1; // in the last partition: the first is written before
+      // This value is in the last partition, so the first is written before.
+      bad[new String(good, StandardCharsets.ISO_8859_1).lastIndexOf("text")] ^= 1;
       Files.write(file, bad);
       alone.up("n1");
       assertThatThrownBy(() -> done(alone.get("n1").started()))
