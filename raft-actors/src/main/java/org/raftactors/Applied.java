@@ -31,12 +31,8 @@ public interface Applied<C, R> {
    * the lost entry in the very same millisecond.
    *
    * @return a UUID of 36 characters, which is no secret
-   * @throws UnsupportedOperationException only in your own implementation of this interface, such
-   *     as a test double, if it does not override this method
    */
-  default String id() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not implement id");
-  }
+  String id();
 
   /**
    * Gives the position of the log entry, which <b>all commands of that entry share</b>. It is no
