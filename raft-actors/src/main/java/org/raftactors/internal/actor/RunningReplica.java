@@ -374,6 +374,7 @@ final class RunningReplica<C, Q, R> {
       readIntake.readClocks(now);
       snapshots.makeRoom(durable(), now);
       peers.membersAre(core.members());
+      incarnation.tenancy().peersReadNewestFormats(peers.allReadNewestFormats(core.members()));
       AlarmCounters.get(context.getSystem()).ticked(incarnation.blueprint(), core, now);
     } else if (message instanceof WakeUp wakeUp) {
       core.wake(wakeUp.cause(), now);

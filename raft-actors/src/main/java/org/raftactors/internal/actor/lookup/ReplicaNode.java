@@ -8,6 +8,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.internal.commands.reshape.Birth;
 import org.raftactors.internal.commands.reshape.ReshapeWatch;
 import org.raftactors.internal.core.sleep.SleepWatch;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -88,6 +89,15 @@ public interface ReplicaNode {
    */
   default Optional<String> id() {
     return Optional.empty();
+  }
+
+  /**
+   * Gives the format level of the node's cluster, which never falls. Asked often, on any thread.
+   *
+   * @return the level of the node's present map
+   */
+  default int formatLevel() {
+    return FormatLevel.BASE;
   }
 
   /**

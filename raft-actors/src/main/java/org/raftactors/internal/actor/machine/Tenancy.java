@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
+import org.raftactors.internal.actor.lookup.ReplicaNode;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.ResultStore;
 import org.raftactors.internal.core.once.ResultMemory;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.slf4j.Logger;
@@ -70,6 +72,7 @@ public final class Tenancy {
   private volatile boolean left;
   private boolean over;
   private volatile boolean closed;
+  private volatile boolean peersReadNewestFormats;
 
   /** Reported since the present attempt to start the state machine began. */
   private volatile @Nullable StorageFailure failure;
@@ -301,6 +304,22 @@ public final class Tenancy {
   /** Returns the recorder of the present state machine, to be called only within a use. */
   public @Nullable Recorder recorder() {
     return recorder;
+  }
+
+  /** Notes whether all other members have reported {@link FormatLevel#NEWEST_PEER}. */
+  public void peersReadNewestFormats(boolean read) {
+    peersReadNewestFormats = read;
+  }
+
+  /**
+   * Tells whether a leader may put the formats of {@link FormatLevel#NEWEST} into its log. On a
+   * node, the cluster's level decides. A group has no level, so each of its members must have
+   * reported that it reads them.
+   */
+  public boolean mayWriteNewestFormats(ReplicaNode node) {
+    return node.id().isPresent()
+        ? node.formatLevel() >= FormatLevel.NEWEST
+        : peersReadNewestFormats;
   }
 
   /** Takes an instance that another replica has made as its first. Only within a use. */

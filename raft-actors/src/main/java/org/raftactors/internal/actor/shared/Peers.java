@@ -182,6 +182,12 @@ public final class Peers {
     return peer(replica).level >= peerLevel;
   }
 
+  /** True if each other member has told the peer level of this release. */
+  public boolean allReadNewestFormats(Configuration present) {
+    return present.members().stream()
+        .allMatch(each -> each.equals(self) || reads(each, FormatLevel.NEWEST_PEER));
+  }
+
   /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
   public void reportFullTablesBy(BooleanSupplier isFull) {
     ownTablesFull = isFull;

@@ -17,13 +17,13 @@ public final class FormatLevel {
   public static final int BASE = 8;
 
   /** The highest format level that this release reads. All its new formats share this level. */
-  public static final int NEWEST = 8;
+  public static final int NEWEST = 9;
 
   /** The peer level of the last release. */
   public static final int BASE_PEER = 7;
 
   /** The peer level that the replicas of this release report. */
-  public static final int NEWEST_PEER = 7;
+  public static final int NEWEST_PEER = 8;
 
   private FormatLevel() {}
 }

@@ -178,6 +178,11 @@ public final class ReplicaRefs {
     }
 
     @Override
+    public int formatLevel() {
+      return state.map().level();
+    }
+
+    @Override
     public boolean isDrained() {
       MappedNode own = state.map().node(self);
       return own != null && !own.mayLead();
