@@ -240,6 +240,7 @@ public final class Application {
         symptoms.remove(of);
       }
       strike(call, of);
+      spend(call);
       if (call.equals("merge")) {
         arguments[0] = ((Calls) Proxy.getInvocationHandler(arguments[0])).target;
       } else if (call.equals("apply")) {
@@ -259,6 +260,17 @@ public final class Application {
         case "createTemporary" -> ((Optional<?>) result).map(made -> around(made, null));
         default -> result;
       };
+    }
+
+    /**
+     * On disk, the costs arise in the {@code DiskMachine}, which a recording leader calls itself.
+     */
+    private void spend(String call) {
+      if (call.equals("apply") && !machine.state().isUsed()) {
+        machine.costs().runCommand();
+      } else if (call.equals("query") && !machine.state().isUsed()) {
+        machine.costs().runQuery();
+      }
     }
 
     private Object around(Object made, @Nullable ReplicaSpec of) {

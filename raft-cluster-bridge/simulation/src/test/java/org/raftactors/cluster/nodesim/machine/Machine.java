@@ -69,6 +69,7 @@ public final class Machine {
   private final List<Runnable> lossListeners = new ArrayList<>();
   private final Set<PartitionId> discarded = new TreeSet<>();
   private final Room room = new Room(this);
+  private final Costs costs = new Costs(this);
   private final Application application = new Application(this);
   private final StateDisk state;
   private String host;
@@ -161,6 +162,10 @@ public final class Machine {
 
   public StateDisk state() {
     return state;
+  }
+
+  public Costs costs() {
+    return costs;
   }
 
   public Application application() {

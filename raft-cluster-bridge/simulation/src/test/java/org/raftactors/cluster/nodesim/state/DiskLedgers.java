@@ -17,6 +17,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.machine.Application;
+import org.raftactors.cluster.nodesim.machine.Costs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Bank;
@@ -54,7 +55,7 @@ public record DiskLedgers(
       ledger = Switch.isIn(machine.settings()) ? new Switching(isBare, ledger, build) : build;
     }
     StateStore store = StateStore.get(system.get());
-    Opaque code = new Opaque(Optional.of(ledger));
+    Opaque code = new Opaque(Optional.of(new Costly(ledger, machine.costs())));
     if (!hasBuilds || Switch.usesFactory(system.get())) {
       return UnrecordedRows.factory(system.get(), code);
     }
@@ -76,6 +77,22 @@ public record DiskLedgers(
     @Override
     public String query(String query, DiskState state) {
       return recorded.query(query, state);
+    }
+  }
+
+  private record Costly(DiskMachine<String, String, String> real, Costs costs)
+      implements DiskMachine<String, String, String> {
+
+    @Override
+    public String apply(ApplyContext context, String command, DiskState state) {
+      costs.runCommand();
+      return real.apply(context, command, state);
+    }
+
+    @Override
+    public String query(String query, DiskState state) {
+      costs.runQuery();
+      return real.query(query, state);
     }
   }
 
