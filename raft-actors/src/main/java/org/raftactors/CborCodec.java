@@ -18,6 +18,7 @@ import org.raftactors.internal.support.codec.bounded.BoundedCbor;
 import org.raftactors.internal.support.codec.bounded.CborDepth;
 import org.raftactors.internal.support.codec.bounded.CborHeads;
 import org.raftactors.internal.support.codec.bounded.LargeStack;
+import org.raftactors.internal.support.codec.bounded.TextMark;
 import org.raftactors.internal.support.codec.cbor.CborErasedTypes;
 import org.raftactors.internal.support.codec.cbor.CborExactReader;
 import org.raftactors.internal.support.codec.cbor.CborLanguage;
@@ -464,6 +465,12 @@ public final class CborCodec<T> implements Codec<T> {
   }
 
   private T decodeOnThisStack(byte[] bytes, int offset, int length) {
+    if (TextMark.lengthIn(bytes, offset, length) > 0) {
+      throw new CodecException(
+          "cannot read "
+              + type.getName()
+              + ": the stored value is a String. Read it with String.class, and convert it");
+    }
 
     try {
       int version = CborVersion.of(bytes, offset, length);

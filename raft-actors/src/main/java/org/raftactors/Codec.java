@@ -34,7 +34,8 @@ public interface Codec<T> {
   /**
    * Returns the default codec of a class, which every method uses that takes a class in place of a
    * codec. It has the format of {@link PlainCodecs#TEXT} for {@code String}, {@link
-   * PlainCodecs#BYTES} for {@code byte[]}, and otherwise {@link CborCodec#forJava(Class)}.
+   * PlainCodecs#BYTES} for {@code byte[]}, and otherwise {@link CborCodec#forJava(Class)}. A row of
+   * {@code String} also has one byte before its text, so that it cannot be read as CBOR.
    *
    * @param type a record, a sealed type, or a simple class such as {@code Long}
    * @param <T> the values

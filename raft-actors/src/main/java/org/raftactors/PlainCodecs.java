@@ -4,11 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.raftactors.internal.support.codec.bounded.TextMark;
 
 /** Codecs for simple values, such as text and byte arrays. */
 public final class PlainCodecs {
 
-  /** Text as UTF-8. */
+  /** Text as UTF-8. It also reads the rows that were written with {@code String.class}. */
   public static final Codec<String> TEXT = new Text();
 
   /** Bytes as they are. */
@@ -26,7 +27,8 @@ public final class PlainCodecs {
 
     @Override
     public String decode(byte[] bytes, int offset, int length) {
-      String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+      int mark = TextMark.lengthIn(bytes, offset, length);
+      String text = new String(bytes, offset + mark, length - mark, StandardCharsets.UTF_8);
       if (text.indexOf(REPLACEMENT) < 0) {
         return text;
       }
@@ -34,7 +36,7 @@ public final class PlainCodecs {
         // Reports what String's constructor would silently replace.
         return StandardCharsets.UTF_8
             .newDecoder()
-            .decode(ByteBuffer.wrap(bytes, offset, length))
+            .decode(ByteBuffer.wrap(bytes, offset + mark, length - mark))
             .toString();
       } catch (CharacterCodingException e) {
         throw new IllegalArgumentException(length + " bytes are not UTF-8", e);

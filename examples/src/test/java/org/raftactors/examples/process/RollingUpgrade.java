@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import org.raftactors.examples.kv.CountingClient;
 import org.raftactors.examples.released.Released;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /**
@@ -28,7 +29,7 @@ final class RollingUpgrade {
 
   static final Path NEW = Path.of("bin", "kv-node");
 
-  /** The format level of both releases. */
+  /** The format level of the last release. */
   static final int LEVEL = 8;
 
   private static final EarlierRelease OLD = EarlierRelease.EIGHTH;
@@ -88,8 +89,7 @@ final class RollingUpgrade {
         awaitProgress(client, archive);
         step(number, load);
       }
-      admin(
-          0, "raise-level", "" + LEVEL); // Scripts that were written for an upgrade go on working.
+      admin(0, "raise-level", "" + FormatLevel.NEWEST);
       assertAddsApplyOnce();
       awaitProgress(client, archive);
       load.awaitProgress(cluster.nodes(), 10);
@@ -105,6 +105,21 @@ final class RollingUpgrade {
             "--from",
             archive.toString());
     assertThat(check.status()).as(check.output()).isZero();
+    assertNoWayBack();
+  }
+
+  /** The last release refuses the data of the new level, and leaves them usable. */
+  private void assertNoWayBack() throws Exception {
+    NodeProcess node = cluster.node(3);
+    assertThat(node.terminate()).isZero();
+    node.install(OLD.script());
+    node.start();
+    assertThat(node.awaitExit()).isNotZero();
+    assertThat(node.outputTail(40)).contains("level " + FormatLevel.NEWEST);
+    node.install(NEW);
+    node.start();
+    cluster.awaitReady(node);
+    assertAddsApplyOnce();
   }
 
   private void startOldNodes(String... options) throws Exception {

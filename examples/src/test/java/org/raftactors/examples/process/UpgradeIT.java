@@ -9,8 +9,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.examples.released.PurseNode;
+import org.raftactors.internal.support.format.FormatLevel;
 
-/** All nodes of a service that records are upgraded under load, and then all of them go back. */
+/**
+ * All nodes of a service that records are upgraded under load, go back, and are upgraded for good.
+ */
 class UpgradeIT {
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster(ProcessCluster.BALANCED);
@@ -30,7 +33,7 @@ class UpgradeIT {
     int paid;
     try (PurseLoad load = new PurseLoad(members)) {
       load.awaitProgress();
-      for (Path program : List.of(current, old)) {
+      for (Path program : List.of(current, old, current)) {
         for (NodeProcess member : members) {
           member.terminate();
           member.install(program);
@@ -40,6 +43,12 @@ class UpgradeIT {
         }
         assertThat(services.ask(members.get(0), "/level")).isEqualTo("" + RollingUpgrade.LEVEL);
       }
+      String newest = "" + FormatLevel.NEWEST;
+      services.ask(members.get(0), "/raise/" + newest);
+      for (NodeProcess member : members) {
+        awaiting("the new level").until(() -> services.ask(member, "/level"), newest::equals);
+      }
+      load.awaitProgress();
       paid = load.stop();
     }
     awaiting("all credits, also in the projection")

@@ -99,6 +99,7 @@ public final class PurseNode implements SampleNode {
             case "pay" -> pay(Integer.parseInt(path[2]), Duration.ofSeconds(2));
             case "changes" -> changes.count();
             case "level" -> node.cluster().level();
+            case "raise" -> get(node.cluster().raiseLevel(Integer.parseInt(path[2])));
             default -> payee().cents();
           };
     } catch (RuntimeException e) {

@@ -80,6 +80,37 @@ class MachineTestKitTest {
   }
 
   @Test
+  void textRow_isNeverReadAsANumber() {
+    var machine =
+        new DiskMachine<String, String, String>() {
+          @Override
+          public String apply(ApplyContext context, String text, DiskState state) {
+            state.of("key").put("row", String.class, text);
+            return text;
+          }
+
+          @Override
+          public String query(String type, DiskState state) {
+            Rows rows = state.of("key");
+            return switch (type) {
+              case "long" -> rows.get("row", Long.class).orElseThrow().toString();
+              case "text" -> rows.get("row", TEXT).orElseThrow();
+              default -> rows.scan(RowRange.all(), 1).getFirst().value(String.class);
+            };
+          }
+        };
+    var texts = MachineTestKit.of(new Codecs<>(TEXT, TEXT, TEXT), machine);
+
+    for (String text : List.of("5", "", "\u00fc\ufffd")) {
+      texts.run(text);
+      assertThat(texts.query("string")).isEqualTo(text);
+      assertThat(texts.query("text")).isEqualTo(text);
+      assertThatThrownBy(() -> texts.query("long"))
+          .hasMessageContaining("the stored value is a String");
+    }
+  }
+
+  @Test
   void secondKey_isAlwaysRefused() {
     String text = "has the key \"a\", but touches the second key \"b\"";
     var withoutKeys = MachineTestKit.of(new Codecs<>(TEXT, TEXT, TEXT), new Scripted());

@@ -43,6 +43,12 @@ public final class OfflinePost implements Post.Context {
     return commands;
   }
 
+  /** Only a test kit records here, and it behaves as a new cluster does. */
+  @Override
+  public boolean mayWriteNewestFormats() {
+    return true;
+  }
+
   @Override
   public void attach(Post letters, Recorder changes) {
     post = letters;

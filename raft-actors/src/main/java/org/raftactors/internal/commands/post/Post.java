@@ -49,6 +49,11 @@ public interface Post {
       return Optional.empty();
     }
 
+    /** Tells whether a leader may record the formats of the newest level. Asked often. */
+    default boolean mayWriteNewestFormats() {
+      return false;
+    }
+
     /** Notes the post and the recorder of the instance that is being created. */
     void attach(Post post, Recorder recorder);
   }

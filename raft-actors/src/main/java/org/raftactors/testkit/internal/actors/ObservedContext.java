@@ -31,6 +31,11 @@ record ObservedContext(
   }
 
   @Override
+  public boolean mayWriteNewestFormats() {
+    return real.mayWriteNewestFormats();
+  }
+
+  @Override
   public void attach(Post post, Recorder recorder) {
     posts.accept(post);
     real.attach(post, observer.apply(recorder));

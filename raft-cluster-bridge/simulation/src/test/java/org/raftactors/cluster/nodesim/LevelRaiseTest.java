@@ -28,23 +28,37 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.internal.support.format.FormatLevel;
 
-/** A new cluster begins at the base level, and a cluster of a lower level rises to it by itself. */
+/** A new cluster begins at the newest level. An older cluster rises to the base level by itself. */
 @Tag("long")
 class LevelRaiseTest {
 
   private static final int BASE = FormatLevel.BASE;
 
   @Test
-  void emptyCluster_hasTheBaseLevelAndAllZones_inItsFirstMap() {
+  void emptyCluster_hasTheNewestLevelAndAllZones_inItsFirstMap() {
     try (var cluster = new SteeredCluster(3, Map.of()).start()) {
       assertThat(raise(cluster, BASE)).isEqualTo(new ClusterChange.Accepted());
       assertThat(raise(cluster, FormatLevel.NEWEST + 1)).isInstanceOf(ClusterChange.Refused.class);
 
       var map = cluster.node(1).process().state().map();
       assertThat(map.version()).isEqualTo(1);
-      assertThat(map.level()).isEqualTo(BASE);
+      assertThat(map.level()).isEqualTo(FormatLevel.NEWEST);
       assertThat(map.nodes()).extracting(MappedNode::zone).containsExactly("z1", "z2", "z0");
       assertThat(cluster.explain().summary()).doesNotContain("raise-level");
+    }
+  }
+
+  @Test
+  void olderCluster_reachesTheNewestLevel_whenTheOperatorRaisesIt() {
+    try (var cluster = stoppedAt(1).start()) {
+      cluster.pass(600);
+      assertThat(levels(cluster.site)).containsOnly(BASE);
+      assertThat(cluster.explain().summary()).contains("raise-level " + FormatLevel.NEWEST);
+
+      assertThat(raise(cluster, FormatLevel.NEWEST)).isEqualTo(new ClusterChange.Accepted());
+      cluster.pass(5);
+
+      assertThat(levels(cluster.site)).containsOnly(FormatLevel.NEWEST);
     }
   }
 
@@ -89,12 +103,13 @@ class LevelRaiseTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void upgradedNodes_waitForNoMember_atTheBaseLevel(boolean hasRisen) {
+  void upgradedNodes_waitForNoMember_ifTheirLevelIsNotLow(boolean hasRisen) {
     try (var cluster = hasRisen ? stoppedAt(1) : new SteeredCluster(3, Map.of())) {
       cluster.start().site.machines().forEach(Machine::kill);
       cluster.site.machines().forEach(UpgradeAtRest::deleteTheFile);
 
-      assertThat(levelsWithoutTheThirdNode(cluster)).containsExactly(BASE, BASE);
+      int level = hasRisen ? BASE : FormatLevel.NEWEST;
+      assertThat(levelsWithoutTheThirdNode(cluster)).containsExactly(level, level);
       assertThat(UpgradeAtRest.hasTheFile(cluster.node(1))).isTrue();
     }
   }

@@ -40,6 +40,11 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   }
 
   @Override
+  public boolean mayWriteNewestFormats() {
+    return tenancy.mayWriteNewestFormats(blueprint.node());
+  }
+
+  @Override
   public void attach(Post post, Recorder recorder) {
     if (isForOwnInstance) {
       tenancy.attach(post, recorder);

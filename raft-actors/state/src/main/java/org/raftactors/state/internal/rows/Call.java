@@ -159,6 +159,11 @@ final class Call implements DiskState {
     context = ofCommand;
   }
 
+  /** False for a bare command, because each replica runs that, and all must write the same. */
+  boolean mayWriteNewestFormats() {
+    return isOnDraft() && post.mayWriteNewestFormats();
+  }
+
   /** Encodes a row or message. Settings count only where one leader decides for all replicas. */
   <T> byte[] encode(Codec<T> codec, T value, int maxBytes) {
     return check == null

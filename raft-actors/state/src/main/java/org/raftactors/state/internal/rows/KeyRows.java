@@ -11,6 +11,7 @@ import org.raftactors.Codec;
 import org.raftactors.PlainCodecs;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.bounded.TextMark;
 import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
@@ -19,6 +20,8 @@ import org.raftactors.state.internal.storage.Reader;
 
 /** The rows of one key during one call. */
 final class KeyRows implements Rows {
+
+  private static final Codec<String> DEFAULT_TEXT = Codec.of(String.class);
 
   private final Call call;
   private final String key;
@@ -46,8 +49,10 @@ final class KeyRows implements Rows {
     checkSize("key of a row", prefix.length - Layout.KEY, MAX_KEY_BYTES);
     checkSize("name of a row", name.length, MAX_NAME_BYTES);
     call.checkOwnKey(key);
-    byte[] encoded = unshared(codec, encode(codec, value));
-    call.verify(check -> check.verify(codec, value, encoded));
+    byte[] plain = unshared(codec, encode(codec, value));
+    call.verify(check -> check.verify(codec, value, plain));
+    byte[] encoded =
+        codec.equals(DEFAULT_TEXT) && call.mayWriteNewestFormats() ? TextMark.addTo(plain) : plain;
     call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
   }

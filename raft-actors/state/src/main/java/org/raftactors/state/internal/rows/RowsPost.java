@@ -127,6 +127,10 @@ final class RowsPost implements Post {
     return records;
   }
 
+  boolean mayWriteNewestFormats() {
+    return replica instanceof Post.Context host && host.mayWriteNewestFormats();
+  }
+
   Post.Context host() {
     if (!(replica instanceof Post.Context host)) {
       throw new IllegalStateException(

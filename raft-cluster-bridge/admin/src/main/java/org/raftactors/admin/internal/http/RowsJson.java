@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.raftactors.ReadResult;
 import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.support.codec.bounded.TextMark;
 import org.raftactors.internal.support.monitoring.LogText;
 
 /**
@@ -94,7 +95,8 @@ final class RowsJson {
     json.put("valueBytes", size);
     if (value.length == size) {
       json.put("valueInBase64", Base64.getEncoder().encodeToString(value));
-      asText(value).ifPresent(text -> json.put("valueAsText", text));
+      asText(Arrays.copyOfRange(value, TextMark.lengthIn(value, 0, value.length), value.length))
+          .ifPresent(text -> json.put("valueAsText", text));
       Optional.of(asCbor(value, false))
           .filter(RowsJson::canBeParsed)
           .ifPresent(text -> json.putRawValue("valueAsJson", new RawValue(text)));
@@ -135,8 +137,9 @@ final class RowsJson {
 
   /** The codec is not known, so bytes that are both text and CBOR are shown in both ways. */
   static String shown(byte[] value) {
+    int mark = TextMark.lengthIn(value, 0, value.length);
     String cbor = asCbor(value, true);
-    String text = new String(value, StandardCharsets.UTF_8);
+    String text = new String(value, mark, value.length - mark, StandardCharsets.UTF_8);
     if (text.matches("(?s)\\p{Cc}|.*[\uFFFD\\p{Cc}&&[^\t\n\r]].*")) {
       return cbor.isEmpty() ? binary(value) : cbor;
     }

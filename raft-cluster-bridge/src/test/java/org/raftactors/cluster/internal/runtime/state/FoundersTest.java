@@ -28,8 +28,10 @@ class FoundersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "8, 8, the same release",
-    "99, 8, a later release",
+    "8, 8, the last release",
+    "9, 9, the same release",
+    "99, 9, a later release",
+    "8 9, 8, a node that is upgraded meanwhile",
     "0, 0, a node without an offer",
     "0 8, 0, an offer that comes late",
     "8 0, 0, an offer that is taken back"
@@ -40,7 +42,7 @@ class FoundersTest {
     Stream.of(hellos.split(" ", -1)).map(Integer::valueOf).forEach(this::hear);
 
     assertThat(founders.command(initial).level().orElse(0)).as(which).isEqualTo(level);
-    assertThat(founders.level(initial)).as(which).isEqualTo(FormatLevel.BASE);
+    assertThat(founders.level(initial)).as(which).isEqualTo(Math.max(FormatLevel.BASE, level));
   }
 
   @Test
