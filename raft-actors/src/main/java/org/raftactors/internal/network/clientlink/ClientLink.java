@@ -12,16 +12,16 @@ import org.raftactors.internal.support.codec.LinkAddress;
 import org.raftactors.internal.support.codec.RaftSerializer;
 
 /**
- * This node's link to one run of another node, for its own requests and for its answers to that
- * node. Thread-safe; times are monotonic nanoseconds.
+ * This process's link to one run of another process, for its own requests and for its answers to
+ * that process. Thread-safe; times are monotonic nanoseconds.
  *
  * <p>A link saves time for each message, which matters only while messages are small. So it carries
  * only light traffic, and has small bounds for all clients of the node together. The rest goes by
  * remoting, where {@code WriteLink} and others adapt to the speed of the network.
  *
- * <p>Requests and their answers use different connections. Each node therefore tells the other node
- * in its hellos when its own connection stalls or breaks. A connection that closes in order takes
- * no new messages, and casts no doubt on the messages that it has carried.
+ * <p>Requests and their answers use different connections. Each side therefore tells the other in
+ * its {@link ClientLinks.Offer} when its own connection stalls or breaks. A connection that closes
+ * in order takes no new messages, and casts no doubt on the messages that it has carried.
  */
 public final class ClientLink {
 
@@ -121,8 +121,8 @@ public final class ClientLink {
     this.restUntil = clock.getAsLong();
   }
 
-  boolean leadsTo(String other, LinkAddress at) {
-    return node.equals(other) && address.equals(at);
+  boolean connects(String own, String other, LinkAddress at) {
+    return self.equals(own) && node.equals(other) && address.equals(at);
   }
 
   /** Returns a sound way for new messages, or null. The first call begins to open the link. */

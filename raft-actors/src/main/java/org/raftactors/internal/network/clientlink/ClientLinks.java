@@ -27,13 +27,13 @@ import org.raftactors.internal.support.requests.ProposeBatch;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
- * Carries the requests of a node's clients to other nodes, and their answers back, over {@link
+ * Carries the requests of a process's clients to other nodes, and their answers back, over {@link
  * ClientLink}s instead of remoting. One for an actor system; thread-safe. Nothing is durable.
  *
- * <p>A node learns from the hellos of another node that it takes such links. A process without
- * replicas gets no hellos, and thus no {@link Offer}, so it uses only remoting. A frame names the
- * same actor path as remoting would, and so the same cluster and node. With TLS, the certificates
- * at both ends must also name the nodes of the hellos.
+ * <p>A node learns from the hellos of another node that it takes such links. A client without a
+ * replica gets no hellos, and has {@link ProbedLinks} instead. A frame names the same actor path as
+ * remoting would, and so the same cluster and node. With TLS, the certificates at both ends must
+ * also have the names that came with the offers.
  *
  * <p>Arriving frames are decoded on the threads of the links. Commands and results stay bytes
  * there, and go on to a mailbox or an {@code Inbox}, so no code of the application runs on these
@@ -42,7 +42,8 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 public final class ClientLinks implements Extension {
 
   /**
-   * The part of a hello that describes the sender's client link to the receiver.
+   * The part of a hello, a probe or its answer that describes the sender's client link to the
+   * receiver.
    *
    * @param version the newest {@link ClientFrame} that the sender reads
    * @param address at which the sender takes links
@@ -75,13 +76,18 @@ public final class ClientLinks implements Extension {
   private final LeaderNews leaderNews = new LeaderNews();
   private final Map<ActorRef<?>, Consumer<Object>> shortcuts = new ConcurrentHashMap<>();
 
-  /** Null until this node has heard another node. Only the node's actor uses it. */
-  private @Nullable ReplicaLinks links;
+  private final ProbedLinks toNodes;
+  private final ProbedLinks toClients;
+
+  /** Null until {@link #open}. */
+  private volatile @Nullable ReplicaLinks links;
 
   private ClientLinks(ActorSystem<?> system) {
     this.system = system;
     this.resolver = ActorRefResolver.get(system);
     this.serializer = new RaftSerializer((ExtendedActorSystem) system.classicSystem());
+    this.toNodes = new ProbedLinks(this, ProcessEnvironment.of(system)::nanoTime);
+    this.toClients = new ProbedLinks(this, ProcessEnvironment.of(system)::nanoTime);
   }
 
   /** Returns the links of an actor system. */
@@ -94,33 +100,59 @@ public final class ClientLinks implements Extension {
     return leaderNews;
   }
 
-  /** Takes in the accepted hello of another node, which runs at an address of remoting. */
-  public void heard(String self, String node, Address at, Optional<Offer> offer) {
+  /** Returns the links of this process as a client without a replica. */
+  public ProbedLinks toNodes() {
+    return toNodes;
+  }
+
+  /** Returns the links of this node to the clients without a replica. */
+  public ProbedLinks toClients() {
+    return toClients;
+  }
+
+  /** Begins to take links, unless that has happened or the settings want none. */
+  public synchronized ReplicaLinks open() {
     ReplicaLinks own = links;
     if (own == null) {
       own = LinkFactory.of(ProcessEnvironment.of(system)).apply(system);
       own.receiveClientFrames(this::receive);
       links = own;
     }
-    Offer usable = offer.filter(each -> each.version() >= ClientFrame.VERSION).orElse(null);
-    if (usable == null || own.address() == null) {
+    return own;
+  }
+
+  /** Takes in the accepted hello of another node, which runs at an address of remoting. */
+  public void heard(String self, String node, Address at, Optional<Offer> offer) {
+    ClientLink known = byAddress.get(at);
+    ClientLink link = linkFor(known, self, node, offer);
+    if (link == null) {
       byAddress.remove(at);
-      return;
-    }
-    ClientLink link = byAddress.get(at);
-    if (link == null || !link.leadsTo(node, usable.address())) {
+    } else if (!link.equals(known)) {
       byAddress.values().removeIf(old -> old.node.equals(node));
-      link =
-          new ClientLink(
-              own,
-              self,
-              node,
-              usable.address(),
-              serializer,
-              ProcessEnvironment.of(system)::nanoTime);
       byAddress.put(at, link);
     }
+  }
+
+  /** Returns the known link if an offer is for it, or else a new link if the offer is of use. */
+  @Nullable ClientLink linkFor(
+      @Nullable ClientLink known, String self, String other, Optional<Offer> offer) {
+    ReplicaLinks own = open();
+    Offer usable = offer.filter(each -> each.version() >= ClientFrame.VERSION).orElse(null);
+    if (usable == null || own.address() == null) {
+      return null;
+    }
+    ClientLink link =
+        known != null && known.connects(self, other, usable.address())
+            ? known
+            : new ClientLink(
+                own,
+                self,
+                other,
+                usable.address(),
+                serializer,
+                ProcessEnvironment.of(system)::nanoTime);
     link.heard(usable);
+    return link;
   }
 
   /** Returns a test of whether the replication link to the maker of an offer is lost. */
@@ -135,12 +167,20 @@ public final class ClientLinks implements Extension {
     return own != null && own.to(offer.address()).isBlocked();
   }
 
-  /** Returns the offer for the next hello to a node of this cluster, if this node takes links. */
+  /** Returns the offer for the next hello or probe to a node, if this process takes links. */
   public Optional<Offer> offerFor(Address at) {
-    ClientLink link = byAddress.get(at);
+    return offerOf(linkToNode(at));
+  }
+
+  Optional<Offer> offerOf(@Nullable ClientLink link) {
     return Optional.ofNullable(links)
         .map(ReplicaLinks::address)
         .map(own -> link == null ? new Offer(ClientFrame.VERSION, own, 0, false) : link.offer(own));
+  }
+
+  private @Nullable ClientLink linkToNode(Address at) {
+    ClientLink link = byAddress.get(at);
+    return link != null ? link : toNodes.linkTo(at);
   }
 
   /**
@@ -152,6 +192,7 @@ public final class ClientLinks implements Extension {
    */
   public boolean tick(Collection<String> others, Collection<String> good) {
     byAddress.values().removeIf(link -> !others.contains(link.node));
+    toClients.tick(any -> true);
     boolean hasNews = false;
     for (ClientLink link : byAddress.values()) {
       hasNews |= link.tick(good.contains(link.node));
@@ -175,7 +216,7 @@ public final class ClientLinks implements Extension {
 
   /** Returns the connection for new messages to an actor, or null if they must go by remoting. */
   public ClientLink.@Nullable Way wayTo(ActorRef<?> actor) {
-    ClientLink link = byAddress.get(actor.path().address());
+    ClientLink link = linkToNode(actor.path().address());
     return link == null ? null : link.way();
   }
 
@@ -213,7 +254,8 @@ public final class ClientLinks implements Extension {
    * remoting.
    */
   private <T> ActorRef<T> back(ClientFrame request, ActorRef<T> asker) {
-    ClientLink link = byAddress.get(asker.path().address());
+    ClientLink ofNode = byAddress.get(asker.path().address());
+    ClientLink link = ofNode != null ? ofNode : toClients.linkTo(asker.path().address());
     if (link == null || !link.node.equals(request.sender())) {
       return asker;
     }

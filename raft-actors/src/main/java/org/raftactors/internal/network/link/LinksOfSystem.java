@@ -89,8 +89,8 @@ public final class LinksOfSystem implements Extension {
       return made;
     } catch (IOException | UnresolvedAddressException e) {
       logger.error(
-          "cannot listen on {}, port {} (raft-actors.replication-link.port): all that replicas say"
-              + " to each other goes by remoting, which is slower",
+          "cannot listen on {}, port {} (raft-actors.replication-link.port): all messages"
+              + " go by remoting, which is slower",
           settings.bindHost(),
           settings.port(),
           e);

@@ -107,6 +107,12 @@ public interface ReplicaLinks {
     long pendingBytes();
   }
 
+  /**
+   * Limit for incoming links, each of which has up to 600 KiB of buffers. Each other node opens one
+   * for its replicas and one for clients, and each client without a replica may open one.
+   */
+  long MAX_INBOUND = Math.min(1024, Runtime.getRuntime().maxMemory() / (2 << 20));
+
   /** Nanoseconds for which a link counts as lost. By then, timeouts have shown a dead process. */
   long LOST_FOR = 5_000_000_000L;
 

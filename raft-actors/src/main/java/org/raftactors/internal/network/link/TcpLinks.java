@@ -41,14 +41,6 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   /** Runs of other actor systems that are remembered: far more than a cluster has nodes. */
   private static final int MAX_LINKS = 10_000;
 
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-
-  /**
-   * Limit for incoming links, each of which has up to 600 KiB of buffers. Each other node opens one
-   * for its replicas, and one for clients.
-   */
-  private static final long MAX_INBOUND = Math.min(1024, HEAP_BYTES / (2 << 20));
-
   private final LinkAddress address;
   private final LinkSettings settings;
   private final LongFrames longFrames;

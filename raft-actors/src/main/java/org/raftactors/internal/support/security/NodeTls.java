@@ -170,6 +170,11 @@ public final class NodeTls {
     return nodes == null ? null : nodes.nodeOf(group, replica);
   }
 
+  /** {@return an id that the present certificate of this process names} */
+  public String ownName() {
+    return NodeNames.in(certificate()).iterator().next();
+  }
+
   X509Certificate certificate() {
     return files.get().identity().certificate();
   }

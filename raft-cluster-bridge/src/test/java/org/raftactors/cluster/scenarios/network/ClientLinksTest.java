@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.fixtures.Register;
@@ -27,7 +29,7 @@ import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.support.loop.Loops;
 
-/** The client of a real node sends its requests to the leader's node over a link. */
+/** Real clients send their requests to the leader's node over a link. */
 @Tag("long")
 class ClientLinksTest {
 
@@ -59,6 +61,34 @@ class ClientLinksTest {
       Retry.commit(unusedId -> client.propose("k", "k=" + large, LONG));
       assertThat(Retry.read(() -> client.read("k", "k", ReadLevel.LINEARIZABLE)).result())
           .isEqualTo(large);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clientWithoutAReplica_usesTheLinkInBothDirections(boolean withTls) {
+    try (RealCluster cluster =
+        new RealCluster(directory, "n1").through(withTls ? Via.REMOTE_TLS : Via.NODE)) {
+      ClientLinks there = ClientLinks.get(cluster.up("n1", ONE_PARTITION).system());
+      cluster.awaitReady();
+      ActorSystem<Void> remote = cluster.remote();
+      ClientLinks here = ClientLinks.get(remote);
+      var client = RaftRemote.get(remote).mainClient(Register.APPLICATION.codecs());
+
+      await()
+          .atMost(LONG)
+          .until(
+              () -> {
+                long requests = there.received();
+                long answers = here.received();
+                var id = RequestId.of("id" + ++ids, "");
+                return done(client.proposeOnce("k", "k=a", id, LONG))
+                        instanceof ProposalResult.Committed
+                    && done(client.read("k", "k", ReadLevel.LINEARIZABLE, LONG))
+                        instanceof ReadResult.Answered
+                    && there.received() >= requests + 2
+                    && here.received() >= answers + 2;
+              });
     }
   }
 

@@ -24,6 +24,7 @@ import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.internal.network.link.LinkFactory;
 
 /**
  * A process without replicas: an actor system with a real client. It is a member of a Pekko cluster
@@ -70,6 +71,7 @@ public final class RemoteProcess implements Caller {
   }
 
   private void main(Map<String, Object> settings) {
+    process.shared(LinkFactory.class, () -> any -> endpoint.links());
     if (NodeConfiguration.isGuest(settings)) {
       SimulatedMembership membership = SimulatedMembership.of(endpoint);
       process.shared(

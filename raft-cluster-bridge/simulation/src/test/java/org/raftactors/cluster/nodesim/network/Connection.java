@@ -206,7 +206,7 @@ final class Connection {
       Cable cable = network.cable(from.machine(), machine, port);
       delay += cable == null ? 0 : cable.queueNanos(world.now());
       delay += busyUntil - world.now();
-      delay += port == Port.REMOTING ? network.transmit(machine, message.bytes) : 0;
+      delay += network.transmit(machine, message.bytes);
       queue.add(
           new Message(
               world.now(), world.now() + delay, message.kind, message.bytes, message.delivery));

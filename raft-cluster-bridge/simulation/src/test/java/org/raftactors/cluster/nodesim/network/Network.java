@@ -244,7 +244,7 @@ public final class Network {
         .toList();
   }
 
-  /** Makes all messages of remoting to a machine share one line. */
+  /** Makes all messages to a machine share one line. */
   public Line limit(String machine, long bytesPerSecond) {
     Line line = new Line(bytesPerSecond);
     lines.put(machine, line);

@@ -32,6 +32,7 @@ import org.raftactors.cluster.internal.support.formation.NameWatch;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.settings.HostCluster;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
+import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.remoting.ConnectionWatch;
 import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.KeyTraffic;
@@ -39,6 +40,8 @@ import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.security.NodeSecurity;
+import org.raftactors.internal.support.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,6 +102,7 @@ final class Prober extends AbstractBehavior<Object> {
   private final Contacts contacts;
   private final ContactPoints discovery;
   private final MapTransfer transfer;
+  private final ClientLinks links;
   private final @Nullable SharedCluster shared;
   private boolean hurried;
   private boolean fetching;
@@ -121,6 +125,7 @@ final class Prober extends AbstractBehavior<Object> {
         new Contacts(settings.nodes().nodes(), settings.clusterId(), process.random().nextInt());
     this.discovery = new ContactPoints(context.getSystem(), process::nanoTime);
     this.transfer = new MapTransfer(self, 2);
+    this.links = ClientLinks.get(context.getSystem());
     this.sampledAt = process.nanoTime();
     this.shared = NodeEnvironment.hasMembership(context.getSystem()) ? watchPekkoCluster() : null;
     context.spawn(NameWatch.create(routes::addresses), "names", OwnActors.CHILD);
@@ -194,6 +199,7 @@ final class Prober extends AbstractBehavior<Object> {
       probe(place);
     }
     routes.follow(routes.map(), contacts);
+    links.toNodes().tick(address -> !contacts.isSilent(placeOf(address)));
     if (contacts.answering().isEmpty()) {
       ActorRef<Object> prober = getContext().getSelf();
       discovery.refresh(() -> prober.tell(Signal.DISCOVERED));
@@ -227,7 +233,13 @@ final class Prober extends AbstractBehavior<Object> {
   private void probe(Place place) {
     ActorRef<MapMessage> courier = routes.resolve(place, COURIER);
     ConnectionWatch.get(getContext().getSystem()).uses(courier);
-    courier.tell(new MapMessage.Request("", 0, 0, self));
+    var offer = links.offerFor(courier.path().address());
+    var link = offer.map(own -> new MapMessage.LinkOfClient(ownName(), own));
+    courier.tell(new MapMessage.Request("", 0, 0, self, link));
+  }
+
+  private String ownName() {
+    return NodeSecurity.get(getContext().getSystem()).tls().map(NodeTls::ownName).orElse("");
   }
 
   /**
@@ -269,6 +281,8 @@ final class Prober extends AbstractBehavior<Object> {
     if (shared != null && shared.heard(node.node(), address, node.member(), process.nanoTime())) {
       HostCluster.warningsOfClient(getContext().getSystem().settings().config()).forEach(LOG::warn);
     }
+    // A node sends this client no requests, so the troubles of its link can wait for a probe.
+    links.toNodes().heard(ownName(), node.node(), address, node.link(), () -> {});
     routes.clusterIds = node.lineage();
     if (node.restored()) {
       listener.wasRestored(cluster());

@@ -30,6 +30,7 @@ import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
 import org.raftactors.cluster.internal.runtime.remote.Prober.Signal;
 import org.raftactors.cluster.internal.support.settings.RemoteSettings;
+import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.security.NodeSecurity;
@@ -71,6 +72,7 @@ public final class RemoteCluster {
     this.engines = process.newWeakSet();
     this.ownEngine = newEngine(routes);
     NodeSecurity.get(system).tls().ifPresent(tls -> tls.expect(routes));
+    var unusedLinks = ClientLinks.get(system).open();
     this.prober =
         system.systemActorOf(
             Prober.create(settings, routes, new Findings()), "raft-remote", OwnActors.PROPS);

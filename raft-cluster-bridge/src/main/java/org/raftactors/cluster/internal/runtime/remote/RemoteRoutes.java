@@ -263,7 +263,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     return all.stream().distinct().toList();
   }
 
-  /** A client has no replication links, whose messages are checked with this method. */
+  /** The links of a client carry no messages of replicas, which this method checks. */
   @Override
   public @Nullable String nodeOf(long group, ReplicaId replica) {
     return null;

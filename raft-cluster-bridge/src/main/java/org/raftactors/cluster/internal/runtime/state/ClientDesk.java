@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.runtime.state;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,6 +18,8 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
+import org.raftactors.internal.network.clientlink.ClientLinks;
+import org.raftactors.internal.network.clientlink.ProbedLinks;
 import org.raftactors.internal.support.monitoring.KeyTraffic;
 import org.raftactors.internal.support.monitoring.ProjectionDelays;
 import org.raftactors.internal.support.process.ProcessEnvironment;
@@ -29,9 +30,6 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  */
 final class ClientDesk {
 
-  /** Longer than the longest {@code raft-actors.remote.probe-interval}. */
-  private static final long REMEMBERED = Duration.ofSeconds(12).toNanos();
-
   /** A node accepts no more connections than this. */
   private static final int MOST_CLIENTS = 2_048;
 
@@ -41,18 +39,23 @@ final class ClientDesk {
   private final ProcessEnvironment process;
   private final NodeState state;
   private final Addresses addresses;
-  private final ActorRef<MapMessage> courier;
+  private final ActorRef<MapCourier.Command> courier;
+  private final ProbedLinks links;
   private final KeyTraffic traffic;
   private final PekkoCluster cluster;
   private final ProjectionDelays projections;
   private final long maxEntryBytes;
 
   ClientDesk(
-      ActorSystem<?> system, NodeState state, Addresses addresses, ActorRef<MapMessage> courier) {
+      ActorSystem<?> system,
+      NodeState state,
+      Addresses addresses,
+      ActorRef<MapCourier.Command> courier) {
     this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.addresses = addresses;
     this.courier = courier;
+    this.links = ClientLinks.get(system).toClients();
     this.traffic = KeyTraffic.get(system);
     this.cluster = new PekkoCluster(NodeEnvironment.membership(system));
     this.projections = ProjectionDelays.get(system);
@@ -61,8 +64,14 @@ final class ClientDesk {
   }
 
   /** Answers a probe. */
-  void introduceTo(ActorRef<MapMessage> client) {
+  void introduceTo(ActorRef<MapMessage> client, Optional<MapMessage.LinkOfClient> link) {
     addresses.watchConnections(client);
+    links.heard(
+        state.presence().self().value(),
+        link.map(MapMessage.LinkOfClient::name).orElse(""),
+        client.path().address(),
+        link.map(MapMessage.LinkOfClient::offer),
+        () -> courier.tell(new MapCourier.Reintroduce(client)));
     client.tell(introduction(client));
     probedAt.remove(client);
     probedAt.put(client, process.nanoTime());
@@ -81,13 +90,14 @@ final class ClientDesk {
   private void forgetOldClients() {
     long now = process.nanoTime();
     Iterator<Long> times = probedAt.values().iterator();
-    while (times.hasNext() && (now - times.next() > REMEMBERED || probedAt.size() > MOST_CLIENTS)) {
+    while (times.hasNext()
+        && (now - times.next() > ProbedLinks.REMEMBERED || probedAt.size() > MOST_CLIENTS)) {
       times.remove();
     }
   }
 
   /** Names the cluster only after the start, since the node's first map may be a guess before. */
-  private Introduction introduction(ActorRef<MapMessage> client) {
+  Introduction introduction(ActorRef<MapMessage> client) {
     boolean serves =
         state.started().isDone()
             && !state.started().isCompletedExceptionally()
@@ -102,14 +112,15 @@ final class ClientDesk {
         List.copyOf(presence.announcements().of(presence.self()).orElse(Map.of()).keySet()),
         presence.announcements().ownTypes(),
         maxEntryBytes,
-        courier,
+        courier.narrow(),
         !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
             || state.isStopping()
             || presence.conditions().isStopping(presence.self()),
         Optional.of(presence.connections().own()),
         Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()),
         serves && state.mayBeUneven(),
-        Optional.of(meet(client)));
+        Optional.of(meet(client)),
+        links.offerFor(client.path().address()));
   }
 
   /** Looks for a client in this node's Pekko cluster, and notes it if it has the role of a node. */

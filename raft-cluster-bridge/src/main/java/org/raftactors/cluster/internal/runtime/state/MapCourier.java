@@ -47,6 +47,9 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
   /** Tells the clients without a replica that this node has begun to stop. */
   public record AnnounceStop() implements Command {}
 
+  /** Tells a client before its next probe that the link with its answers stalls or has broken. */
+  record Reintroduce(ActorRef<MapMessage> client) implements Command {}
+
   private final NodeState state;
   private final Addresses addresses;
   private final ActorRef<MapMessage> self;
@@ -62,7 +65,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
     this.addresses = addresses;
     this.self = context.getSelf().narrow();
     this.transfer = new MapTransfer(self, MOST_REPETITIONS);
-    this.desk = new ClientDesk(context.getSystem(), state, addresses, self);
+    this.desk = new ClientDesk(context.getSystem(), state, addresses, context.getSelf());
   }
 
   public static Behavior<Command> create(NodeState state, Addresses addresses) {
@@ -79,6 +82,8 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
         .onMessage(Part.class, this::onPart)
         .onMessage(MapMessage.Raise.class, raise -> this)
         .onMessage(MapMessage.Load.class, load -> after(() -> desk.count(load)))
+        .onMessage(
+            Reintroduce.class, it -> after(() -> it.client().tell(desk.introduction(it.client()))))
         .onMessage(AnnounceStop.class, stop -> after(desk::announceStop))
         // The end of a quick stop can overtake that message.
         .onSignal(PostStop.class, stop -> after(desk::announceStop))
@@ -102,7 +107,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
   private Behavior<Command> onRequest(Request request) {
     if (request.cluster().isEmpty()) {
-      desk.introduceTo(request.replyTo());
+      desk.introduceTo(request.replyTo(), request.link());
     } else if (request.cluster().equals(state.clusterId())) {
       int from = request.offset();
       long version = from == 0 ? offerAfter(request.version()) : request.version();

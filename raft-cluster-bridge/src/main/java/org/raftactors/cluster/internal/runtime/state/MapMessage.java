@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.support.monitoring.ProjectionDelays;
 
 /**
@@ -21,9 +22,27 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param version for the first part, the one that the sender goes by; later, that of the first
    *     part
    * @param offset bytes that the sender has
+   * @param link with which a client asks for an {@link Introduction}, unless it runs release 0.8.0
    */
-  record Request(String cluster, long version, int offset, ActorRef<MapMessage> replyTo)
-      implements MapMessage {}
+  record Request(
+      String cluster,
+      long version,
+      int offset,
+      ActorRef<MapMessage> replyTo,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LinkOfClient> link)
+      implements MapMessage {
+
+    public Request(String cluster, long version, int offset, ActorRef<MapMessage> replyTo) {
+      this(cluster, version, offset, replyTo, Optional.empty());
+    }
+  }
+
+  /**
+   * The end of a link at a client without a replica.
+   *
+   * @param name with TLS, an id in the client's certificate. Several clients may share it
+   */
+  record LinkOfClient(String name, ClientLinks.Offer offer) {}
 
   /**
    * Bytes of a map, in the format of the system partition's snapshots.
@@ -55,6 +74,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    *     addresses; a client only probes there
    * @param restored true if a restore or a recovery has made the cluster
    * @param member the node in its Pekko cluster
+   * @param link for a client that has offered a link, if the node has room for it. Release 0.8.0
+   *     leaves it out
    */
   record Introduction(
       String node,
@@ -69,7 +90,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PekkoMember> member)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PekkoMember> member,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClientLinks.Offer> link)
       implements MapMessage {}
 
   /**

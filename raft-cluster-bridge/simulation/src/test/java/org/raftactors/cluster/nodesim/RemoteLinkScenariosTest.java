@@ -1,0 +1,162 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.nodesim.CountingCluster.in;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedLinks;
+
+/** A client without a replica uses links, and remoting where a link has a fault. */
+class RemoteLinkScenariosTest {
+
+  private static final Duration LONG = Duration.ofSeconds(60);
+
+  private final CountingCluster cluster =
+      new CountingCluster(3, Map.of("raft-actors.node.partitions", 1));
+  private final RemoteProcess client =
+      cluster.remote(Map.of("raft-actors.remote.probe-interval", "10s"));
+  private int ids;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void link_carriesWritesReadsAndTheirAnswers() {
+    warm();
+    Map<String, Long> before = Map.copyOf(cluster.world.counters());
+
+    requestEachKind();
+
+    for (String kind : List.of("write", "exactly-once write", "read")) {
+      assertThat(frames(kind)).isGreaterThan(before.get(SimulatedLinks.CLIENT_FRAMES + kind));
+    }
+    assertThat(frames("answer"))
+        .isGreaterThanOrEqualTo(before.get(SimulatedLinks.CLIENT_FRAMES + "answer") + 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void link_neitherFailsNorDelaysARequest_whileItIsUnreachable(boolean isOfNodes) {
+    Network.Fault dropped = dropLinks(isOfNodes, 1);
+    warm();
+    for (int i = 0; i < 30; i++) {
+      requestEachKind();
+      cluster.pass(1);
+    }
+    assertThat(frames("answer")).isZero();
+
+    cluster.site.network().remove(dropped);
+    cluster.pass(10);
+    warm();
+
+    assertThat(frames("answer")).isPositive();
+  }
+
+  /** The client's own connection stays open if only the answer is lost. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void brokenLink_endsItsWritesLongBeforeTheNextProbe(boolean losesTheRequests) {
+    warm();
+    long applied = cluster.appliedTo("k");
+    Network.Fault loss = dropLinks(losesTheRequests, 0.999_999);
+    var plain = write();
+    var once = writeOnce();
+    cluster.world.runFor(Duration.ofMillis(100));
+    cluster.site.network().remove(loss);
+
+    assertThat(cluster.await(plain, 2)).isInstanceOf(ProposalResult.Unknown.class);
+    assertThat(cluster.await(once, 2)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(cluster.appliedTo("k")).isEqualTo(applied + (losesTheRequests ? 1 : 2));
+    requestEachKind();
+  }
+
+  @Test
+  void nodesThatStopInOrder_loseNoWriteAndNoAnswer() {
+    warm();
+    long applied = cluster.appliedTo("k");
+    List<CompletableFuture<ProposalResult<String>>> writes = new ArrayList<>();
+    for (Machine node : cluster.site.machines()) {
+      for (int i = 0; i < 60; i++) {
+        writes.add(write());
+        cluster.world.runFor(Duration.ofMillis(5));
+        if (i == 20) {
+          node.stop();
+        }
+      }
+      cluster.pass(5);
+      node.start();
+      cluster.pass(20);
+      warm();
+    }
+
+    assertThat(writes).allMatch(it -> it.getNow(null) instanceof ProposalResult.Committed);
+    assertThat(cluster.appliedTo("k")).isEqualTo(applied + writes.size() + 3 * 8);
+  }
+
+  private void warm() {
+    cluster.pass(1);
+    for (int i = 0; i < 4; i++) {
+      requestEachKind();
+    }
+  }
+
+  private void requestEachKind() {
+    assertThat(promptly(write())).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(promptly(writeOnce())).isInstanceOf(ProposalResult.Committed.class);
+    var read = in(client, () -> client.client("k").read("k", "k", ReadLevel.LINEARIZABLE, LONG));
+    assertThat(promptly(read)).isInstanceOf(ReadResult.Answered.class);
+  }
+
+  private <T> T promptly(CompletableFuture<T> request) {
+    cluster.world.runUntil(request::isDone, Duration.ofMillis(200));
+    assertThat(request).isDone();
+    return request.join();
+  }
+
+  private Network.Fault dropLinks(boolean toTheNodes, double loss) {
+    Set<String> nodes =
+        cluster.site.machines().stream().map(Machine::name).collect(Collectors.toSet());
+    Set<String> own = Set.of(client.host());
+    var fault =
+        new Network.Fault(
+            toTheNodes ? own : nodes,
+            toTheNodes ? nodes : own,
+            Set.of(Network.Port.LINKS),
+            loss,
+            0);
+    cluster.site.network().add(fault);
+    return fault;
+  }
+
+  private long frames(String kind) {
+    return cluster.world.counters().getOrDefault(SimulatedLinks.CLIENT_FRAMES + kind, 0L);
+  }
+
+  private CompletableFuture<ProposalResult<String>> write() {
+    return in(client, () -> client.client("k").propose("k", "k plain", LONG));
+  }
+
+  private CompletableFuture<ProposalResult<String>> writeOnce() {
+    RequestId id = RequestId.of("id" + ++ids, "");
+    return in(client, () -> client.client("k").proposeOnce("k", "k once", id, LONG));
+  }
+}
