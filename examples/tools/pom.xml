@@ -13,7 +13,7 @@
   <name>Raft Actors tools</name>
   <description>The benchmark and the chaos runner. A deployed service does not need them.</description>
 
-  <!-- The scripts add this module's jar to examples/target/lib. Only chaos and its nodes of the journal and the warehouse also get this module's target/lib. -->
+  <!-- The scripts add this module's jar to examples/target/lib. Only chaos, its nodes of the journal and the warehouse, and the table of features also get this module's target/lib. -->
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
@@ -43,6 +43,17 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
+    </dependency>
+    <!-- The benchmark's peers. They go to target/jdbc, which only its scenario "features" has on the class path. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- Micrometer brings it into examples/target/lib. -->
     <dependency>
@@ -88,6 +99,9 @@
                 <fileset>
                   <directory>${project.build.directory}/lib</directory>
                 </fileset>
+                <fileset>
+                  <directory>${project.build.directory}/jdbc</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -106,6 +120,18 @@
               <includeScope>runtime</includeScope>
               <includeArtifactIds>raft-cluster-persistence,pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version},pekko-projection-jdbc_${scala.binary.version},h2,sqlite-jdbc</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>class-path-of-the-jdbc-journal</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>pekko-persistence-jdbc_${scala.binary.version},slick_${scala.binary.version},slick-hikaricp_${scala.binary.version},scala-reflect,HikariCP,postgresql</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/jdbc</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -50,9 +50,7 @@ public final class Benchmark {
     System.exit(run(options, System.out) ? 0 : 1);
   }
 
-  /**
-   * Runs all rounds; false if something failed. Lines of JSON go out, everything else to stderr.
-   */
+  /** Runs all rounds; false if something failed. The results go out, everything else to stderr. */
   static boolean run(Options options, PrintStream out) throws Exception {
     Results results = new Results(out);
     boolean good =
@@ -62,6 +60,8 @@ public final class Benchmark {
               inNewDirectory(options, root -> WalletScenario.prepare(options, root, results));
           case SERVICE ->
               inNewDirectory(options, root -> ServiceScenario.prepare(options, root, results));
+          case FEATURES ->
+              inNewDirectory(options, root -> FeatureTable.prepare(options, root, out));
           default -> rounds(options, results);
         };
     if (!options.chart().toString().isEmpty()) {
@@ -141,14 +141,14 @@ public final class Benchmark {
       case LOAD -> new LoadScenario(options, cluster, results).run();
       case OVERLOAD -> new OverloadScenario(options, cluster, results).run();
       case REQUESTS -> new LoadScenario(options, cluster, results).runEachRequest();
-      case CLIENTS -> new LoadScenario(options, cluster, results).runEachClient();
+
       case FAILOVER -> new FailoverScenario(options, cluster, results).run();
       case RESTART -> new RestartScenario(options, cluster, results).run();
       case SLEEP -> new SleepScenario(options, cluster, results).run();
       case SPLIT -> new ElasticScenario(options, cluster, results).split();
       case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
-      case STATE, TABLE, WALLET, SERVICE ->
+      case STATE, TABLE, WALLET, SERVICE, FEATURES ->
           throw new IllegalArgumentException(options.scenario() + " starts its own nodes");
     };
   }

@@ -2,12 +2,14 @@ package org.raftactors.examples.benchmark;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -23,6 +25,13 @@ final class Callers {
   /** A request that is safe to send again. */
   interface Request {
     CompletionStage<Long> send();
+  }
+
+  /** A failure that no retry would mend. */
+  static final class WrongAnswer extends IllegalStateException {
+    WrongAnswer(String message) {
+      super(message);
+    }
   }
 
   /** The field of the figures that names a failure, if an attempt has failed. */
@@ -62,8 +71,19 @@ final class Callers {
 
   /** Returns a condition that holds for so many seconds from now. */
   static LongPredicate during(int seconds) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    return during(Duration.ofSeconds(seconds));
+  }
+
+  static LongPredicate during(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
     return i -> System.nanoTime() - end < 0;
+  }
+
+  /** Blocks until a time of {@link System#nanoTime}. */
+  static void waitUntil(long nanos) {
+    while (nanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(nanos - System.nanoTime());
+    }
   }
 
   /** Returns the figures when all callers have ended, and throws if a request kept failing. */
@@ -81,7 +101,8 @@ final class Callers {
         .put("seconds", Results.thousandths(seconds))
         .put("ops_s", Math.round(micros.getTotalCount() / seconds))
         .put("p50_us", micros.getValueAtPercentile(50))
-        .put("p99_us", micros.getValueAtPercentile(99));
+        .put("p99_us", micros.getValueAtPercentile(99))
+        .put("max_us", micros.getMaxValue());
     return firstError.isDone() ? figures.put(FIRST_ERROR, firstError.join()) : figures;
   }
 
@@ -116,7 +137,8 @@ final class Callers {
                       micros.recordValue(nanos / 1_000);
                       sum.add(result);
                       answered.complete(true);
-                    } else if (nanos >= patienceNanos) {
+                    } else if (nanos >= patienceNanos
+                        || failure.getCause() instanceof WrongAnswer) {
                       hasGivenUp = true;
                       end.completeExceptionally(failure);
                     } else {

@@ -23,7 +23,9 @@ final class Help {
       }
     }
     try (InputStream text = Help.class.getResourceAsStream(scenario + ".txt")) {
-      return text == null ? OptionsParser.help() : new String(text.readAllBytes(), UTF_8);
+      return text == null
+          ? OptionsParser.help()
+          : new String(text.readAllBytes(), UTF_8).replace("{rows}\n", FeatureRows.help());
     }
   }
 }

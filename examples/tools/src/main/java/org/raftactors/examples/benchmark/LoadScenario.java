@@ -3,7 +3,6 @@ package org.raftactors.examples.benchmark;
 import static org.raftactors.examples.ProgramOptions.wordOf;
 import static org.raftactors.examples.benchmark.Results.thousandths;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -20,9 +19,6 @@ final class LoadScenario {
 
   /** Figures of the machine and of the nodes at one moment. */
   private record Reading(double cpu, double busy, List<Figures> figures, List<Long> writtenBytes) {}
-
-  /** The first mode is the one that the others are compared with. */
-  private static final List<Mode> CLIENTS = List.of(Mode.FOLLOWER, Mode.MESSAGES, Mode.REMOTE);
 
   private final Options options;
   private final BenchmarkCluster cluster;
@@ -65,39 +61,6 @@ final class LoadScenario {
     return good;
   }
 
-  /** Measures each kind of client three times in turns, so that each kind comes first once. */
-  boolean runEachClient() throws Exception {
-    electionMillis = cluster.awaitReady();
-    boolean good = true;
-    for (Load part : options.prewarming(CLIENTS.size())) {
-      int seconds = part.measureSeconds();
-      for (Mode mode : CLIENTS) {
-        good &= cell("prewarm", new Load(part.cell(), mode, 0, Reads.LINEARIZABLE, 0, 0, seconds));
-      }
-    }
-    for (Cell cell : options.cells()) {
-      int begin = results.lines().size();
-      for (int i = 0; i < CLIENTS.size() * CLIENTS.size(); i++) {
-        Mode mode = CLIENTS.get((i + i / CLIENTS.size()) % CLIENTS.size());
-        int warm = options.warmSeconds();
-        good &=
-            cell(
-                "clients",
-                new Load(cell, mode, 0, Reads.LINEARIZABLE, 0, warm, options.measureSeconds()));
-      }
-      List<JsonNode> lines = results.lines().stream().skip(begin).toList();
-      ObjectNode shares =
-          Results.line("shares", options)
-              .put("payload", cell.payload())
-              .put("window", cell.window());
-      double base = Math.max(1, medianRate(lines, CLIENTS.get(0)));
-      CLIENTS.forEach(
-          mode -> shares.put(wordOf(mode), thousandths(medianRate(lines, mode) / base)));
-      results.add(shares);
-    }
-    return good;
-  }
-
   /**
    * Loads three {@link PlainServer}s at once. Three replicas store a write three times, so the rate
    * to compare with is that of one process.
@@ -132,12 +95,6 @@ final class LoadScenario {
     perReplica(line, load, before, after, ofOne);
     results.add(line);
     return ofOne > 0;
-  }
-
-  private static double medianRate(List<JsonNode> lines, Mode mode) {
-    return Results.median(
-        lines.stream().filter(line -> line.path("mode").asText().equals(wordOf(mode))).toList(),
-        "ops_s");
   }
 
   private static List<Load> eachRequest(Cell cell, int warm, int measure) {

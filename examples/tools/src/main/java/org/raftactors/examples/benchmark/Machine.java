@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +27,8 @@ final class Machine {
   private Machine() {}
 
   /** Waits until compilers and compactions would not slow another system, or the time is over. */
-  static void awaitIdle(Callable<Double> cpuSeconds, int seconds) throws Exception {
-    LongPredicate inTime = Callers.during(seconds);
+  static void awaitIdle(Callable<Double> cpuSeconds, Duration most) throws Exception {
+    LongPredicate inTime = Callers.during(most);
     double before;
     do {
       before = cpuSeconds.call();

@@ -51,8 +51,6 @@ final class OptionRules {
               "--chart"),
           Scenario.REQUESTS,
           Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
-          Scenario.CLIENTS,
-          Set.of("--cells", "--keys", "--prewarm", "--prewarm-window", "--warm", "--measure"),
           Scenario.SPLIT,
           Set.of("--mebibytes", "--rate", "--prewarm", "--measure"),
           Scenario.JOIN,
@@ -84,7 +82,6 @@ final class OptionRules {
           "--many-accounts",
           "--ids",
           "--beside-rocksdb-log",
-          "--beside-calls",
           "--beside-forgetting",
           "--steady",
           "--steady-rounds",
@@ -108,6 +105,10 @@ final class OptionRules {
           "--prewarm",
           "--warm",
           "--measure");
+
+  private static final Set<String> OF_FEATURES =
+      Set.of(
+          "--rows", "--smoke", "--profile", "--accounts", "--postgres", "--prewarm", "--measure");
 
   /** These would make the comparisons with other systems unequal. */
   private static final Set<String> NOT_OF_TABLE =
@@ -138,6 +139,8 @@ final class OptionRules {
       return OF_WALLET.contains(name);
     } else if (scenario == Scenario.SERVICE) {
       return OF_SERVICE.contains(name);
+    } else if (scenario == Scenario.FEATURES) {
+      return OF_FEATURES.contains(name);
     }
     return NOT_OF_TABLE.contains(name)
         || (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
@@ -149,7 +152,6 @@ final class OptionRules {
     refuse(
         options.scenario() != Scenario.LOAD
             && options.scenario() != Scenario.REQUESTS
-            && options.scenario() != Scenario.CLIENTS
             && options.scenario() != Scenario.STATE
             && options.cells().size() > 1,
         "--cells may name one cell only with --scenario " + wordOf(options.scenario()));
@@ -180,6 +182,9 @@ final class OptionRules {
             && given.contains("--mebibytes")
             && options.table().of("split").isEmpty(),
         "--mebibytes has no effect unless --rows has split");
+    refuse(
+        options.features().smoke() && given.contains("--measure"),
+        "--measure has no effect with --smoke");
     if (options.scenario() == Scenario.SERVICE) {
       checkService(options, given);
     } else {
@@ -207,7 +212,7 @@ final class OptionRules {
         "--many-accounts is " + wallet.manyAccounts() + ", but must be above --accounts");
     cases.need("--ids", "late");
     cases.need("--beside-rocksdb-log", "deposit", "transfer");
-    cases.need("--beside-calls", "deposit", "transfer");
+
     cases.need("--beside-forgetting", "deposit", "transfer");
     cases.need("--steady", "steady");
     cases.need("--steady-rounds", "steady");

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param table the rows and peers of the scenario {@code table}
  * @param wallet the cases and sizes of the scenario {@code wallet}
  * @param service the cases and sizes of the scenario {@code service}
+ * @param features the rows of the scenario {@code features}
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -55,6 +56,7 @@ record Options(
     TableOptions table,
     WalletOptions wallet,
     ServiceOptions service,
+    FeatureOptions features,
     boolean classArchive,
     boolean tls,
     boolean sync,

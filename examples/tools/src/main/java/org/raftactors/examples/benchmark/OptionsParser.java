@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -94,9 +95,6 @@ final class OptionsParser {
   @Option(names = "--beside-rocksdb-log")
   boolean besideRocksDbLog;
 
-  @Option(names = "--beside-calls")
-  boolean besideCalls;
-
   @Option(names = "--beside-forgetting")
   boolean besideForgetting;
 
@@ -170,6 +168,12 @@ final class OptionsParser {
   @Option(names = "--rows", paramLabel = "LIST")
   String rows = "peers,etcd,partitions,split";
 
+  @Option(names = "--smoke")
+  boolean smoke;
+
+  @Option(names = "--profile", paramLabel = "DIR")
+  @Nullable Path profile;
+
   @Option(names = "--chart", paramLabel = "FILE")
   @Nullable Path chart;
 
@@ -209,6 +213,8 @@ final class OptionsParser {
       walletDefaults();
     } else if (scenario == Scenario.SERVICE) {
       serviceDefaults();
+    } else if (scenario == Scenario.FEATURES) {
+      featuresDefaults();
     } else if (scenario == Scenario.LOAD && !given.contains("--measure")) {
       measure = WITH_COMPACTIONS;
     }
@@ -267,6 +273,17 @@ final class OptionsParser {
     warm = given.contains("--warm") ? warm : 2;
   }
 
+  private void featuresDefaults() {
+    rows = given.contains("--rows") ? rows : FeatureOptions.ALL_ROWS;
+    rounds = given.contains("--rounds") ? rounds : smoke ? 1 : 3;
+    prewarm = given.contains("--prewarm") ? prewarm : smoke ? 0 : 30;
+    measure = given.contains("--measure") ? measure : 1;
+    if (profile != null) { // Otherwise the recorder blames the nearest safepoint.
+      jvm.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints"));
+    }
+    addNodeOptions();
+  }
+
   private void tableDefaults() {
     rounds = given.contains("--rounds") ? rounds : 3;
     mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
@@ -311,11 +328,17 @@ final class OptionsParser {
         manyAccounts,
         ids,
         besideRocksDbLog,
-        besideCalls,
         besideForgetting,
         steady,
         steadyRounds,
         postgres);
+  }
+
+  private FeatureOptions features() {
+    return new FeatureOptions(
+        scenario == Scenario.FEATURES ? FeatureOptions.choose(rows) : List.of(),
+        smoke,
+        profile == null ? null : profile.toAbsolutePath());
   }
 
   private void addSettings() {
@@ -361,7 +384,9 @@ final class OptionsParser {
             scenario == Scenario.STATE ? StateOptions.cases(cases) : List.of(),
             largeMebibytes,
             valueBytes),
-        TableOptions.parse(rows, peers),
+        scenario == Scenario.FEATURES
+            ? new TableOptions(List.of(), Map.of())
+            : TableOptions.parse(rows, peers),
         wallet(),
         new ServiceOptions(
             casesOf(Scenario.SERVICE, ServiceOptions.Case.values()),
@@ -373,6 +398,7 @@ final class OptionsParser {
             ids,
             etcd,
             besideRestate),
+        features(),
         classArchive,
         tls,
         sync == Switch.ON,

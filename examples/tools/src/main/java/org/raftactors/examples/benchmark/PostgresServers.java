@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -113,6 +114,23 @@ final class PostgresServers {
       }
       TimeUnit.MILLISECONDS.sleep(100);
     }
+  }
+
+  /** Runs the statements of a resource. */
+  void runResource(String name) throws IOException, InterruptedException {
+    try (InputStream in = PostgresServers.class.getResourceAsStream(name)) {
+      if (in == null) {
+        throw new IllegalStateException(
+            name + " is not on the class path, so run 'mvn package -Punchecked'");
+      }
+      sql(new String(in.readAllBytes(), UTF_8));
+    }
+  }
+
+  /** Returns the address of the primary, with the password. */
+  String jdbcUrl() {
+    return "jdbc:postgresql://127.0.0.1:%s/postgres?user=%s&password=%s"
+        .formatted(port, USER, password);
   }
 
   String sql(String text) throws IOException, InterruptedException {

@@ -1,7 +1,5 @@
 package org.raftactors.examples.benchmark;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -9,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** The wallet in SQL, loaded by pgbench. Each request is one prepared statement. */
 final class PostgresWallet implements Bank {
@@ -17,7 +14,7 @@ final class PostgresWallet implements Bank {
   static final String NAME = "PostgreSQL";
 
   /** More connections only make PostgreSQL slower, above all if they wait for one row. */
-  private static final int MOST_CONNECTIONS = 192;
+  static final int MOST_CONNECTIONS = 192;
 
   private static final int CONNECTIONS_FOR_ONE_ROW = 4;
 
@@ -26,6 +23,15 @@ final class PostgresWallet implements Bank {
 
   private static final double CLOSING_SECONDS = 0.25;
 
+  /**
+   * A statement for pgbench, in which {@code :a} and {@code :b} are random keys, and {@code :r} is
+   * a random request id.
+   *
+   * @param logged the share of the requests that pgbench logs
+   * @param variables further variables, each written as {@code NAME=VALUE}
+   */
+  record Script(String statement, int keys, double logged, List<String> variables) {}
+
   private final Options options;
   private final PostgresServers servers;
   private int opened;
@@ -33,10 +39,7 @@ final class PostgresWallet implements Bank {
   PostgresWallet(Options options, PostgresServers servers) throws Exception {
     this.options = options;
     this.servers = servers;
-    try (var schema =
-        Objects.requireNonNull(PostgresWallet.class.getResourceAsStream("wallet.sql"))) {
-      servers.sql(new String(schema.readAllBytes(), UTF_8));
-    }
+    servers.runResource("wallet.sql");
   }
 
   @Override
@@ -66,7 +69,7 @@ final class PostgresWallet implements Bank {
   }
 
   /** Leaves no work behind that would slow a later turn. */
-  private void insert(String statements) throws Exception {
+  void insert(String statements) throws Exception {
     String end = servers.sql(statements + "VACUUM ANALYZE; SELECT pg_current_wal_flush_lsn();");
     servers.await("SELECT min(replay_lsn) >= '" + end + "' FROM pg_stat_replication");
   }
@@ -82,27 +85,39 @@ final class PostgresWallet implements Bank {
   public ObjectNode measure(Operation operation, int accounts, int window, int seconds)
       throws Exception {
     int connections = Math.min(window, accounts == 1 ? CONNECTIONS_FOR_ONE_ROW : MOST_CONNECTIONS);
+    return load(operation, accounts, connections, options.warmSeconds(), seconds);
+  }
+
+  ObjectNode load(Operation operation, int accounts, int connections, int warm, int seconds)
+      throws Exception {
     double logged = operation == Operation.READ ? LOGGED_READS : 1;
-    String script =
+    return run(
+        new Script(statement(operation), accounts, logged, List.of()), connections, warm, seconds);
+  }
+
+  ObjectNode run(Script script, int connections, int warm, int seconds) throws Exception {
+    String text =
         """
         \\set a random(0, %1$s)
         \\set b random(0, %1$s)
         \\set r random(1, %2$s)
         %3$s;
         """
-            .formatted(accounts - 1, 1L << 62, statement(operation));
-    servers.call(
-        script,
-        "pgbench",
-        "-n",
-        "-Mprepared",
-        "-f-",
-        "-c" + connections,
-        "-j" + Math.min(2, connections),
-        "-T" + (options.warmSeconds() + seconds),
-        "-l",
-        "--sampling-rate=" + logged);
-    return figures(takeLog(), seconds, logged).put("connections", connections);
+            .formatted(script.keys - 1, 1L << 62, script.statement);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "-n",
+                "-Mprepared",
+                "-f-",
+                "-c" + connections,
+                "-j" + Math.min(2, connections),
+                "-T" + (warm + seconds),
+                "-l",
+                "--sampling-rate=" + script.logged));
+    script.variables.forEach(variable -> arguments.add("-D" + variable));
+    servers.call(text, "pgbench", arguments.toArray(String[]::new));
+    return figures(takeLog(), seconds, script.logged).put("connections", connections);
   }
 
   private static String statement(Operation operation) {
@@ -154,6 +169,7 @@ final class PostgresWallet implements Bank {
     return JsonNodeFactory.instance
         .objectNode()
         .put("ops_s", Math.round(micros.length / logged / (until - since)))
+        .put("p50_us", micros[micros.length / 2])
         .put("p99_us", micros[(int) (micros.length * 0.99)]);
   }
 

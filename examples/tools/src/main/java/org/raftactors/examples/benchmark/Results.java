@@ -62,6 +62,18 @@ final class Results {
         .put("kind", kind);
   }
 
+  static ObjectNode figures() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  static long highest(List<JsonNode> parts, String figure) {
+    return parts.stream().mapToLong(part -> part.path(figure).asLong()).max().orElse(0);
+  }
+
+  static long sum(List<JsonNode> parts, String figure) {
+    return parts.stream().mapToLong(part -> part.path(figure).asLong()).sum();
+  }
+
   static double thousandths(double value) {
     return Math.round(value * 1000) / 1000.0;
   }

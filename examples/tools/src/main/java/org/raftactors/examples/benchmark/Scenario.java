@@ -20,9 +20,6 @@ enum Scenario {
   /** Plain writes, writes in a session, and reads of each level, side by side. */
   REQUESTS("256:1,256:256"),
 
-  /** Writes from a node that does not lead, by message, and from a client without a replica. */
-  CLIENTS("256:1,256:64,256:1024"),
-
   /** Many partitions that start, rest and wake. */
   SLEEP("256:1024"),
 
@@ -42,7 +39,10 @@ enum Scenario {
   WALLET("256:1"),
 
   /** The first service over HTTP beside etcd, at a moderate load and through restarts. */
-  SERVICE("256:1");
+  SERVICE("256:1"),
+
+  /** Each feature through each interface, beside its peer. Its rows choose their own loads. */
+  FEATURES("256:1");
 
   private final String cells;
 

@@ -1,6 +1,7 @@
 package org.raftactors.examples.benchmark;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -65,7 +66,7 @@ record ServiceRates(Action action, int inFlight) {
           .setAll(waits.figures());
     }
     service.requireAllAlive();
-    Machine.awaitIdle(() -> ServiceTurns.cpuSeconds(service), 1);
+    Machine.awaitIdle(() -> ServiceTurns.cpuSeconds(service), Duration.ofSeconds(1));
     return line.without("gap_ms");
   }
 }

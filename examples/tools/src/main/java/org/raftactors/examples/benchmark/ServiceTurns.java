@@ -25,7 +25,7 @@ final class ServiceTurns {
   /** Requests that hang at one node must leave room for those that show the end of a gap. */
   private static final int IN_FLIGHT_IN_RESTARTS = 800;
 
-  private static final int IN_FLIGHT_AT_CAPACITY = 192;
+  static final int IN_FLIGHT_AT_CAPACITY = 192;
   private static final int WARMING_STEP_SECONDS = 2;
   private static final int DRAINING_MILLIS = 500;
   private static final int AFTER_KILL_MILLIS = 3_500;
@@ -83,20 +83,25 @@ final class ServiceTurns {
   }
 
   ObjectNode overload() throws Exception {
+    return overload(List.of(2, 4), options.warmSeconds(), options.measureSeconds());
+  }
+
+  /** Finds the capacity, and then offers multiples of it. */
+  ObjectNode overload(List<Integer> multiples, int warm, int measure) throws Exception {
     double capacity;
     try (var load = new ServiceLoad(service, Patience.PATIENT, IN_FLIGHT_AT_CAPACITY)) {
-      capacity = period(load, ServiceLoad.CLOSED).answeredRate;
+      capacity = period(load, ServiceLoad.CLOSED, warm, measure).answeredRate;
     }
     if (capacity == 0) {
       throw new IllegalStateException(service.name() + " has answered nothing within --measure");
     }
     ObjectNode figures = JsonNodeFactory.instance.objectNode().put("ops_s", Math.round(capacity));
-    for (int times : List.of(2, 4)) {
+    for (int times : multiples) {
       long before = service.tallies();
       Period period;
       try (var load = ServiceLoad.impatient(service)) {
         load.countInTallies();
-        period = period(load, times * capacity);
+        period = period(load, times * capacity, warm, measure);
       }
       long applied = settledTallies() - before;
       double wasted = applied == 0 ? 0 : 1 - (double) period.waits.answeredCounts() / applied;
@@ -114,12 +119,13 @@ final class ServiceTurns {
   private record Period(Waits waits, double answeredRate, double ownCores) {}
 
   /** The load does not pause after its warm-up, because the backlog belongs to an overload. */
-  private Period period(ServiceLoad load, double rate) throws Exception {
+  private static Period period(ServiceLoad load, double rate, int warm, int measure)
+      throws Exception {
     double cpu = ownCpuSeconds();
     long began = System.nanoTime();
-    int seconds = options.warmSeconds() + options.measureSeconds();
+    int seconds = warm + measure;
     Waits waits = load.offer(rate, seconds);
-    long from = began + TimeUnit.SECONDS.toNanos(options.warmSeconds());
+    long from = began + TimeUnit.SECONDS.toNanos(warm);
     double answered = waits.rateBetween(from, began + TimeUnit.SECONDS.toNanos(seconds));
     return new Period(waits, answered, (ownCpuSeconds() - cpu) / seconds);
   }

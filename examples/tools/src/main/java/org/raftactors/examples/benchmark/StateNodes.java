@@ -12,10 +12,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.raftactors.examples.process.Folders;
 
-/** The processes of the scenarios {@code state} and {@code wallet}: one cluster at a time. */
+/** The processes of one cluster at a time, which answer each command with figures. */
 final class StateNodes {
 
   private static final int PATIENCE_SECONDS = 3_600;
@@ -28,12 +28,18 @@ final class StateNodes {
   private final ObjectMapper json = new ObjectMapper();
   private final Options options;
   private final Path root;
+  private final int patienceSeconds;
   private final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
   private List<String> jvm = List.of();
   private Class<?> program = StateServer.class;
   private NodeLauncher launcher;
 
   StateNodes(Options options, Path root) {
+    this(options, root, PATIENCE_SECONDS);
+  }
+
+  StateNodes(Options options, Path root, int patienceSeconds) {
+    this.patienceSeconds = patienceSeconds;
     this.options = options;
     this.root = root;
     this.launcher = new NodeLauncher(root, 0, 0);
@@ -51,6 +57,13 @@ final class StateNodes {
   /** The same with another program in each process. */
   void create(Class<?> main, boolean onDisk, int nodes, int partitionCount, String... more)
       throws Exception {
+    prepare(main, onDisk, nodes, partitionCount, more);
+    start();
+  }
+
+  /** The same without the start. */
+  void prepare(Class<?> main, boolean onDisk, int nodes, int partitionCount, String... more)
+      throws IOException {
     kill();
     program = main;
     if (!launcher.home().equals(root) && !options.keep()) {
@@ -61,16 +74,29 @@ final class StateNodes {
     jvm = new ArrayList<>(options.jvm());
     jvm.add("-Draft-actors.node.cluster-kind=" + (onDisk ? "disk" : ""));
     jvm.addAll(List.of(more));
-    start();
   }
 
-  private void start() throws IOException, InterruptedException {
+  List<Path> dataDirectories() {
+    return IntStream.rangeClosed(1, launcher.ports().size())
+        .mapToObj(i -> launcher.home().resolve("n" + i))
+        .toList();
+  }
+
+  List<String> seeds() {
+    return launcher.seeds();
+  }
+
+  List<Long> pids() {
+    return processes.stream().map(ServerProcess::pid).toList();
+  }
+
+  void start() throws IOException, InterruptedException {
     for (int i = 1; i <= launcher.ports().size(); i++) {
       processes.add(launcher.start(i, jvm, program));
     }
     for (ServerProcess process : processes) {
       processes.forEach(process::failWith);
-      process.await("ready", PATIENCE_SECONDS);
+      process.await("ready", patienceSeconds);
     }
   }
 
@@ -86,9 +112,13 @@ final class StateNodes {
 
   /** Has the first node obey a command of its program, and returns its figures. */
   ObjectNode ask(Object... words) throws IOException, InterruptedException {
-    String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
-    processes.get(0).send(line);
-    return (ObjectNode) json.readTree(processes.get(0).awaitText("done", PATIENCE_SECONDS));
+    return askOne(0, List.of(words));
+  }
+
+  ObjectNode askOne(int index, List<?> words) throws IOException, InterruptedException {
+    ServerProcess process = processes.get(index);
+    process.send(words.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+    return (ObjectNode) json.readTree(process.awaitText("done", patienceSeconds));
   }
 
   /**
@@ -115,7 +145,7 @@ final class StateNodes {
     }
     List<JsonNode> answers = new ArrayList<>();
     for (ServerProcess process : processes) {
-      answers.add(json.readTree(process.awaitText("done", PATIENCE_SECONDS)));
+      answers.add(json.readTree(process.awaitText("done", patienceSeconds)));
     }
     return answers;
   }

@@ -81,19 +81,20 @@ final class StateServer {
   /** Writes until a second after the split, because keys may still wait at its end. */
   private ObjectNode split(int rate) {
     CompletableFuture<?> end =
-        CompletableFuture.runAsync(() -> change(() -> partitions.split(FIRST)))
+        CompletableFuture.runAsync(() -> change(partitions, () -> partitions.split(FIRST)))
             .thenCompose(done -> later(1_000));
     return load.waits(end, rate, key -> node.partitionFor(key).equals(FIRST));
   }
 
   private ObjectNode merge() {
     PartitionId child = partitions.list().get(1).id();
-    change(() -> partitions.merge(FIRST, child));
+    change(partitions, () -> partitions.merge(FIRST, child));
     return figures();
   }
 
   /** Asks again while an earlier change is being finished. */
-  private void change(Supplier<CompletionStage<PartitionChange>> request) {
+  static void change(
+      ClusterPartitions partitions, Supplier<CompletionStage<PartitionChange>> request) {
     long start = System.nanoTime();
     while (true) {
       PartitionChange end =

@@ -1,8 +1,12 @@
 package org.raftactors.examples.benchmark;
 
+import static org.raftactors.examples.benchmark.Results.highest;
+import static org.raftactors.examples.benchmark.Results.sum;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +17,7 @@ import java.util.function.LongPredicate;
 final class WalletCluster implements Bank {
 
   static final String ROCKSDB_LOG = "rocksdb-log";
-  static final String CALLS = "calls";
+
   static final String FORGETTING = "forgetting";
 
   private static final int NODES = 3;
@@ -42,10 +46,6 @@ final class WalletCluster implements Bank {
   static WalletCluster withRocksDbLog(Options options, StateNodes nodes) {
     String form = "-Draft-actors.persistence.rocksdb.store.log-form=rocksdb";
     return new WalletCluster(options, nodes, ROCKSDB_LOG, form);
-  }
-
-  static WalletCluster withCalls(Options options, StateNodes nodes) {
-    return new WalletCluster(options, nodes, CALLS, "-D" + WalletServer.CALLS + "=true");
   }
 
   static WalletCluster withForgetting(Options options, StateNodes nodes) {
@@ -99,7 +99,7 @@ final class WalletCluster implements Bank {
       throws Exception {
     load(operation, accounts, window, options.warmSeconds());
     ObjectNode figures = load(operation, accounts, window, seconds);
-    Machine.awaitIdle(nodes::cpuSeconds, options.measureSeconds());
+    Machine.awaitIdle(nodes::cpuSeconds, Duration.ofSeconds(options.measureSeconds()));
     return figures;
   }
 
@@ -177,13 +177,5 @@ final class WalletCluster implements Bank {
     return nodes.askEach(
         i ->
             List.of(word, BUSY / NODES, 0, from + size * i / NODES, from + size * (i + 1) / NODES));
-  }
-
-  private static long highest(List<JsonNode> parts, String figure) {
-    return parts.stream().mapToLong(part -> part.path(figure).asLong()).max().orElse(0);
-  }
-
-  private static long sum(List<JsonNode> parts, String figure) {
-    return parts.stream().mapToLong(part -> part.path(figure).asLong()).sum();
   }
 }

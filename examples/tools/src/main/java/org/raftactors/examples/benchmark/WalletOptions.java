@@ -14,7 +14,6 @@ import org.raftactors.examples.benchmark.Bank.Operation;
  * @param manyAccounts that number in the case {@code many}
  * @param ids the number of request ids before the case {@code late}
  * @param besideRocksDbLog true if a cluster with the log form {@code rocksdb} takes turns, too
- * @param besideCalls true if a cluster whose transfers are calls takes turns, too
  * @param besideForgetting true if a cluster that forgets idle pairs within seconds takes turns, too
  * @param steadySeconds the length of a turn in the case {@code steady}
  * @param steadyRounds the number of rounds in that case
@@ -26,7 +25,6 @@ record WalletOptions(
     int manyAccounts,
     int ids,
     boolean besideRocksDbLog,
-    boolean besideCalls,
     boolean besideForgetting,
     int steadySeconds,
     int steadyRounds,

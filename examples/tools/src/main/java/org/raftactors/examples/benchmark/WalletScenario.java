@@ -17,7 +17,7 @@ final class WalletScenario {
 
   private static final Set<Case> LARGE = Set.of(Case.STEADY, Case.MANY, Case.LATE);
   private static final Set<String> VARIANTS =
-      Set.of(WalletCluster.ROCKSDB_LOG, WalletCluster.CALLS, WalletCluster.FORGETTING);
+      Set.of(WalletCluster.ROCKSDB_LOG, WalletCluster.FORGETTING);
 
   private final Options options;
   private final WalletOptions sizes;
@@ -37,9 +37,7 @@ final class WalletScenario {
     if (options.wallet().besideRocksDbLog()) {
       clusters.add(WalletCluster.withRocksDbLog(options, new StateNodes(options, root)));
     }
-    if (options.wallet().besideCalls()) {
-      clusters.add(WalletCluster.withCalls(options, new StateNodes(options, root)));
-    }
+
     if (options.wallet().besideForgetting()) {
       clusters.add(WalletCluster.withForgetting(options, new StateNodes(options, root)));
     }

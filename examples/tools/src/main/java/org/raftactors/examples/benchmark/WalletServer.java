@@ -1,6 +1,5 @@
 package org.raftactors.examples.benchmark;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -15,14 +14,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.examples.embedding.WalletNode;
 import org.raftactors.examples.wallet.Wallet;
-import org.raftactors.internal.commands.calls.attempts.Attempts;
-import org.raftactors.internal.commands.calls.attempts.KindStatus;
 import org.raftactors.internal.commands.post.Posts;
 
 /** One node of the wallet without HTTP, which also makes its share of the load. */
 final class WalletServer {
 
-  static final String CALLS = "benchmark.calls";
   static final String ACCOUNTS = "benchmark.accounts";
 
   private static final int LONGEST_NAME = 64;
@@ -31,15 +27,11 @@ final class WalletServer {
   private final int usualAccounts = Integer.getInteger(ACCOUNTS, 0);
   private final WalletNode wallet;
   private final Posts posts;
-  private final Attempts attempts;
+
   private final Costs costs;
 
   private WalletServer(ActorSystem<Void> system) {
-    wallet =
-        Boolean.getBoolean(CALLS)
-            ? new WalletNode(system, CallingWallet.application(system))
-            : new WalletNode(system, Wallet.application(system));
-    attempts = Attempts.get(system);
+    wallet = new WalletNode(system, Wallet.application(system));
     posts = Posts.get(system);
     costs = new Costs(system);
   }
@@ -52,21 +44,7 @@ final class WalletServer {
    */
   public static void main(String[] arguments) throws Exception {
     Sayings sayings = new Sayings();
-    Config place = BenchmarkServer.configuration(arguments);
-    // A bulk load has no impatient callers, so it keeps the library's longer deadline.
-    Config config =
-        ConfigFactory.parseString("raft-actors.node.partitions = 4")
-            .withFallback(ConfigFactory.parseResources("wallet.conf"))
-            .withoutPath("raft-actors.admin")
-            .withoutPath("raft-actors.node.client.exactly-once.deadline");
-    for (String path :
-        List.of(
-            "raft-actors.node.node-id",
-            "raft-actors.node.initial-nodes",
-            "raft-actors.persistence.rocksdb.store.directory",
-            "pekko.remote.artery.canonical.port")) {
-      config = config.withValue(path, place.getValue(path));
-    }
+    Config config = configuration(arguments);
     var server =
         new WalletServer(
             ActorSystem.create(Behaviors.empty(), "wallet", ConfigFactory.load(config)));
@@ -75,19 +53,38 @@ final class WalletServer {
         words -> sayings.inBackground(same -> sayings.say("done " + server.obey(same)), words));
   }
 
+  /** Returns the settings of the first service, with four partitions unless a property wins. */
+  static Config configuration(String[] arguments) {
+    // A bulk load has no impatient callers, so it keeps the library's longer deadline.
+    return place(arguments)
+        .withFallback(ConfigFactory.parseString("raft-actors.node.partitions = 4"))
+        .withFallback(ConfigFactory.parseResources("wallet.conf"))
+        .withoutPath("raft-actors.admin")
+        .withoutPath("raft-actors.node.client.exactly-once.deadline");
+  }
+
+  /** Returns the settings that tell a node who and where it is. */
+  static Config place(String[] arguments) {
+    Config all = BenchmarkServer.configuration(arguments);
+    Config place = ConfigFactory.empty();
+    for (String path :
+        List.of(
+            "raft-actors.node.node-id",
+            "raft-actors.node.initial-nodes",
+            "raft-actors.persistence.rocksdb.store.directory",
+            "pekko.remote.artery.canonical.hostname",
+            "pekko.remote.artery.canonical.port")) {
+      place = place.withValue(path, all.getValue(path));
+    }
+    return place;
+  }
+
   /** A load is written as its name, window, seconds, and the two ends of a range of numbers. */
   private ObjectNode obey(List<String> words) throws Exception {
     if (words.get(0).equals("costs")) {
       return costs.read();
     } else if (words.get(0).equals("backlog")) {
-      long calls = // A call becomes a message, so calls are counted first.
-          attempts.status().stream()
-              .flatMap(kind -> kind.waiting().stream())
-              .mapToLong(KindStatus.Waiting::count)
-              .sum();
-      return JsonNodeFactory.instance
-          .objectNode()
-          .put("messages", calls + posts.backlog().messages());
+      return Results.figures().put("messages", posts.backlog().messages());
     }
     int[] n = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
     LongPredicate inTime = Callers.during(n[1]);
@@ -154,7 +151,7 @@ final class WalletServer {
     return () -> wallet.balance(account);
   }
 
-  private static String newId() {
+  static String newId() {
     var random = ThreadLocalRandom.current();
     return new UUID(random.nextLong(), random.nextLong()).toString();
   }

@@ -19,17 +19,20 @@ import java.util.stream.Stream;
  */
 public record Starter(String name, Path checkout, List<String> jvm) {
 
-  private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java") + "";
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java") + "";
   private static final String PACKAGE = "org.raftactors.examples.wallet.";
   private static final String USE_ARCHIVE = "-XX:SharedArchiveFile=";
   private static final Pattern COLLECTOR = Pattern.compile("(?m)^\\s*-XX:\\+Use\\w+GC");
 
   /** Returns the jar of a checkout's examples, and throws if that has not been built. */
   public static Path jarOf(Path checkout) {
-    Path target = checkout.resolve("examples/target");
+    return jarIn(checkout.resolve("examples/target"), "raft-actors-examples");
+  }
+
+  static Path jarIn(Path target, String artifact) {
     String[] names = target.toFile().list();
     return Stream.of(names == null ? new String[0] : names)
-        .filter(each -> each.matches("raft-actors-examples-[\\d.]+(-SNAPSHOT)?\\.jar"))
+        .filter(each -> each.matches(artifact + "-[\\d.]+(-SNAPSHOT)?\\.jar"))
         .map(target::resolve)
         .max((a, b) -> Long.compare(a.toFile().lastModified(), b.toFile().lastModified()))
         .orElseThrow(

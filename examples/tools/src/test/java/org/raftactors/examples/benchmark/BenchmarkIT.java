@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.fixtures.Installed;
 
 /**
  * The benchmark measures in every way that it offers. Its figures say nothing here. Most of these
@@ -93,16 +94,6 @@ class BenchmarkIT {
 
   @Test
   @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
-  void clients_areMeasuredInTurns() throws Exception {
-    List<JsonNode> lines = run("--scenario clients --cells 16:2 --prewarm 0 --warm 1 --measure 1");
-
-    assertThat(lines).hasSize(10);
-    assertThat(lines.get(9).path("messages").asDouble()).isPositive();
-    assertThat(lines.get(9).path("remote").asDouble()).isPositive();
-  }
-
-  @Test
-  @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
   void overload_isMeasuredAndDrawn() throws Exception {
     Path chart = directory.resolve("chart.svg");
     List<JsonNode> lines =
@@ -117,6 +108,36 @@ class BenchmarkIT {
         .containsExactly(0.5, 1.0, 2.0, 4.0, 0.5);
     var picture = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(chart.toFile());
     assertThat(picture.getElementsByTagName("polyline").getLength()).isEqualTo(6);
+  }
+
+  /** The rows of Spring need a module that is built later, so they run only with all scenarios. */
+  @Test
+  void features_printEachRowAndCountTheMoney() throws Exception {
+    Installed.require(
+        PostgresServers.find(null).isPresent(), "PostgreSQL with pgbench is not installed");
+    boolean withSpring = "all".equals(System.getProperty("benchmark.scenarios"));
+    List<String> rows =
+        FeatureRows.all().stream()
+            .filter(
+                row ->
+                    withSpring
+                        || (row.ours().rig() != Rig.SPRING
+                            && !row.name().matches(".*(-64|-1024|-large)")))
+            .map(FeatureRow::name)
+            .toList();
+    assertThat(directory.toFile().setExecutable(true, false))
+        .as("PostgreSQL's user may enter")
+        .isTrue();
+
+    List<String> lines =
+        SmallBenchmark.print(
+            "--scenario features --smoke --rows " + String.join(",", rows), directory, output);
+
+    assertThat(lines)
+        .filteredOn(line -> line.matches("\\| [a-z].*"))
+        .extracting(line -> line.split(" ", -1)[1])
+        .isEqualTo(rows);
+    assertThat(lines).anyMatch(line -> line.contains("after the group wallet | exact"));
   }
 
   @Test

@@ -114,7 +114,7 @@ class CallBacklogIT {
   }
 
   private void measure(int waiting, String phase) throws Exception {
-    Machine.awaitIdle(this::cpuSeconds, 5);
+    Machine.awaitIdle(this::cpuSeconds, Duration.ofSeconds(5));
     int leader = leaderWith(waiting);
     retry(leader, phase);
     serve(leader, phase);

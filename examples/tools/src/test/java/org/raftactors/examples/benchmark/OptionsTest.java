@@ -68,7 +68,7 @@ class OptionsTest {
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, clients, sleep, split, join, state, table, wallet or service",
+            + " overload, requests, sleep, split, join, state, table, wallet, service or features",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
@@ -119,7 +119,10 @@ class OptionsTest {
         "--scenario wallet --sync off | --sync has no effect with --scenario wallet",
         "--scenario wallet --cases rates | --cases has 'rates', but the scenario wallet has",
         "--scenario wallet --cases hot --ids 1 | --ids has no effect unless --cases has late",
-        "--scenario wallet --cases hot --beside-calls | --beside-calls has no effect unless",
+        "--scenario wallet --cases hot --beside-forgetting | --beside-forgetting has no effect",
+        "--scenario features --rows peers | --rows has 'peers', but the scenario features has no",
+        "--scenario features --smoke --measure 2 | --measure has no effect with --smoke",
+        "--smoke | --smoke has no effect with --scenario load, only with features",
         "--scenario wallet --many-accounts 9 | --many-accounts is 9, but must be above --accounts",
         "--scenario wallet --cases hot --steady 5 | --steady has no effect unless --cases has",
         "--scenario service --cases hot | the scenario service has latency,overload,deploy,roll",

@@ -20,8 +20,17 @@ final class SmallBenchmark {
 
   private SmallBenchmark() {}
 
-  /** Returns the printed lines. The files "out" and "err" go to the folder for output. */
+  /** Returns the printed lines of JSON. */
   static List<JsonNode> run(String line, Path directory, Path output) throws Exception {
+    List<JsonNode> lines = new ArrayList<>();
+    for (String each : print(line, directory, output)) {
+      lines.add(new ObjectMapper().readTree(each));
+    }
+    return lines;
+  }
+
+  /** Returns the printed lines. The files "out" and "err" go to the folder for output. */
+  static List<String> print(String line, Path directory, Path output) throws Exception {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
     arguments.addAll(SMALL);
     arguments.add("-Draft-actors.partition.max-queue-time=1m"); // a stall is no error here
@@ -45,10 +54,6 @@ final class SmallBenchmark {
     assertThat(benchmark.exitValue())
         .as("%s: %s%s", arguments, Files.readString(out), Files.readString(err))
         .isZero();
-    List<JsonNode> lines = new ArrayList<>();
-    for (String each : Files.readAllLines(out)) {
-      lines.add(new ObjectMapper().readTree(each));
-    }
-    return lines;
+    return Files.readAllLines(out);
   }
 }

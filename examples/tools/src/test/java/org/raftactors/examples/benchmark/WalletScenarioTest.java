@@ -87,7 +87,7 @@ class WalletScenarioTest {
         "--cases deposit --rounds 1",
         bank(Results.OURS, 0, 8, 8, 8),
         bank(PostgresWallet.NAME, 0, 1, 4, 2),
-        bank(WalletCluster.CALLS, 0, 1, 4, 2));
+        bank(WalletCluster.FORGETTING, 0, 1, 4, 2));
 
     assertThat(ratios()).containsExactly(8.0, 2.0, 2.0, 8.0, 2.0, 4.0);
   }
@@ -152,6 +152,7 @@ class WalletScenarioTest {
   void pgbenchLog_countsWithoutWarmUpAndClosing() {
     List<String> log = List.of("0 1 900 0 1 0", "0 2 5 0 8 0", "0 3 7 0 9 0", "0 4 900 0 9 500000");
 
-    assertThat(PostgresWallet.figures(log, 2, 0.1)).hasToString("{\"ops_s\":10,\"p99_us\":7}");
+    assertThat(PostgresWallet.figures(log, 2, 0.1))
+        .hasToString("{\"ops_s\":10,\"p50_us\":7,\"p99_us\":7}");
   }
 }
