@@ -60,7 +60,7 @@ public final class RaftJournal extends UnrejectingJournal {
   public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
     Instance caller = Instance.ofSender(context(), id);
     return Outcomes.of(
-        () -> replays.highest(id, from + 1),
+        () -> replays.highest(id, from + 1, caller),
         highest -> {
           caller.reached(highest);
           return highest;

@@ -44,7 +44,8 @@ public final class RaftSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String id, SnapshotSelectionCriteria criteria) {
-    return Outcomes.of(() -> calls.load(id, criteria), found -> found);
+    return Outcomes.of(
+        () -> calls.load(id, criteria, Instance.ofSender(context(), id)), found -> found);
   }
 
   @Override

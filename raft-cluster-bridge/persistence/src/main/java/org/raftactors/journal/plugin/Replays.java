@@ -2,6 +2,7 @@ package org.raftactors.journal.plugin;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -16,16 +17,24 @@ import org.raftactors.journal.internal.connection.Handover;
 import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.machine.Query;
 import org.raftactors.journal.internal.machine.Stored;
+import org.raftactors.journal.internal.writing.Instance;
 
 /**
  * Replays the events of entities. Pekko first asks for the highest number, and then for the events.
  * One read fetches both, so most recoveries need no second read. Only an operator changes events,
  * so the page of that read is right for any replay that ends at or below its highest number.
+ *
+ * <p>If the events are few, they have come with the snapshot, and even that read is saved. They are
+ * used only by the instance that has asked for the snapshot, which had started before that read,
+ * and only if no other call of this process for the entity has run since.
  */
 final class Replays {
 
   private static final StepBound EVENTS_IN_A_PAGE =
       new StepBound("events in a page of a replay", 1000, 8);
+
+  /** Another instance may still be writing, and older events would more likely miss its last. */
+  private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
   private record FirstPage(long from, Answer.Events page) {}
 
@@ -39,19 +48,19 @@ final class Replays {
   }
 
   /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
-  CompletionStage<Long> highest(String id, long from) {
+  CompletionStage<Long> highest(String id, long from, Instance caller) {
     // A recovery that has no answer of the replicated snapshot store begins with this read.
     boolean isFirstRead = from <= 1 && !order.withoutSnapshot().get(id).orElse(false);
     return isFirstRead
-        ? order.beginning(id, () -> readFirstPage(id, from))
-        : readFirstPage(id, from);
+        ? order.beginning(id, () -> readFirstPage(id, from, caller))
+        : readFirstPage(id, from, caller);
   }
 
-  private CompletionStage<Long> readFirstPage(String id, long from) {
+  private CompletionStage<Long> readFirstPage(String id, long from, Instance caller) {
     return order.replaying(
         id,
         () ->
-            read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE.get())
+            firstPage(id, from, caller)
                 .thenApply(
                     page -> {
                       order.failedWriters().drop(id);
@@ -59,11 +68,20 @@ final class Replays {
                         firstPages.drop(id);
                         order.withoutSnapshot().drop(id);
                       } else {
-                        long bytes = page.events().stream().mapToLong(Stored::size).sum();
-                        firstPages.put(id, new FirstPage(from, page), bytes);
+                        firstPages.put(id, new FirstPage(from, page), page.bytes());
                       }
                       return page.highest();
                     }));
+  }
+
+  private CompletionStage<Answer.Events> firstPage(String id, long from, Instance caller) {
+    return order
+        .readAhead()
+        .take(id)
+        .filter(ahead -> ahead.reader().equals(caller) && ahead.from() == from)
+        .filter(ahead -> connection.setup().nanoTime() - ahead.askedAt() <= FRESH_NANOS)
+        .map(ahead -> completedStage(ahead.page()))
+        .orElseGet(() -> read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE.get()));
   }
 
   CompletionStage<Done> replay(

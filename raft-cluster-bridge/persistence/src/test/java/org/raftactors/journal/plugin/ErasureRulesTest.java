@@ -68,6 +68,7 @@ class ErasureRulesTest {
   @Test
   void recovery_fails_whenItsSnapshotIsErasedBeforeItsReplay() {
     await(journal.entity(ID, "1").snapshot("personal"));
+    cluster.withholdEvents();
     var replay = cluster.hold(Query.Replay.class);
     var recovery = new Entity(journal.system, ID).state();
     var unused = replay.request();

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,8 @@ import org.raftactors.journal.internal.machine.Query;
 import org.raftactors.journal.internal.machine.Slices;
 import org.raftactors.journal.internal.machine.Snapshot;
 import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.Instance;
+import org.raftactors.journal.internal.writing.SnapshotCalls;
 import org.raftactors.journal.testing.Entity;
 import scala.Option;
 
@@ -212,10 +215,59 @@ class EventRulesTest {
     var unused = journal.entity(ID).persist("1");
     append.request();
 
-    var highest = new Replays(journal.connection()).highest(ID, 1);
+    var highest = new Replays(journal.connection()).highest(ID, 1, new Instance(ID));
     append.deliver();
 
     assertThat(await(highest)).isEqualTo(1);
+  }
+
+  @Test
+  void recovery_needsOneRead_whenItHasFewEvents() {
+    Entity writer = journal.entity(ID, "1", "2");
+    await(writer.snapshot("up to 2"));
+    await(writer.persist("3", "4"));
+    journal.entity("b", "1");
+    int before = cluster.sent(Query.class).size();
+
+    assertThat(journal.recover(ID)).containsExactly("up to 2", "3", "4");
+    assertThat(journal.recover("b")).containsExactly("1");
+
+    assertThat(cluster.sent(Query.class)).hasSize(before + 2);
+  }
+
+  @Test
+  void eventsThatCameWithASnapshot_areReadAgain_afterAWriteOfThisProcess() {
+    Entity former = journal.entity(ID, "1");
+    Instance next = loadSnapshot();
+
+    await(former.persist("2"));
+
+    assertThat(highestFor(next)).isEqualTo(2);
+  }
+
+  @Test
+  void eventsThatCameWithASnapshot_areReadAgain_forAnotherInstanceOrAfterAWhile() {
+    journal.entity(ID, "1");
+    loadSnapshot();
+    cluster.apply(new Command.Erase(ID, 1, 0));
+    assertThat(highestFor(new Instance(ID))).isEqualTo(2);
+
+    Instance slow = loadSnapshot();
+    int before = cluster.sent(Query.Replay.class).size();
+    cluster.passDeadline();
+    highestFor(slow);
+    assertThat(cluster.sent(Query.Replay.class)).hasSize(before + 1);
+  }
+
+  private Instance loadSnapshot() {
+    Instance instance = new Instance(ID);
+    var calls = new SnapshotCalls(journal.connection());
+    await(calls.load(ID, SnapshotSelectionCriteria.latest(), instance));
+    return instance;
+  }
+
+  private long highestFor(Instance instance) {
+    return await(new Replays(journal.connection()).highest(ID, 1, instance));
   }
 
   @Test
@@ -264,6 +316,7 @@ class EventRulesTest {
   @Test
   void replay_fails_whenASnapshotHasReplacedItsEventsAmongTooManyRecoveries() {
     journal.entity(ID, "1", "2", "3", "4");
+    cluster.withholdEvents();
     var firstPage = cluster.hold(Query.Replay.class);
     var recovery = new Entity(journal.system, ID).state();
     firstPage.request();
@@ -319,6 +372,7 @@ class EventRulesTest {
   }
 
   private void assertOvertakenByASnapshot() {
+    cluster.withholdEvents();
     var firstPage = cluster.hold(Query.Replay.class);
     var recovery = new Entity(journal.system, ID).state();
 

@@ -39,6 +39,7 @@ class RecoveryOrderTest {
 
   @Test
   void recoveryThatHasBegun_endsBeforeOthersBegin() {
+    cluster.withholdEvents();
     var running = fillTheQueue();
     var next = cluster.hold(Query.class);
     var afterNext = cluster.hold(Query.class);

@@ -80,6 +80,12 @@ final class ScriptedCluster implements JournalCluster {
   private final List<Held> traps = new ArrayList<>();
   private final List<Object> sent = new ArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
+  private boolean withholdsEvents;
+
+  /** Sends no events with a snapshot, like release 0.8.0, so that a recovery needs two reads. */
+  synchronized void withholdEvents() {
+    withholdsEvents = true;
+  }
 
   /** Holds back the next request of a type. */
   Held hold(Class<?> type) {
@@ -148,8 +154,14 @@ final class ScriptedCluster implements JournalCluster {
   }
 
   private synchronized Object run(Object request, ReadLevel level) {
-    return request instanceof Command command
-        ? partitions.propose(command, 0)
-        : partitions.read((Query) request, level, 0, Integer.MAX_VALUE);
+    if (request instanceof Command command) {
+      return partitions.propose(command, 0);
+    }
+    ReadResult<Answer> result = partitions.read((Query) request, level, 0, Integer.MAX_VALUE);
+    return withholdsEvents
+            && result instanceof ReadResult.Answered<Answer> answered
+            && answered.result() instanceof Answer.Recovery recovery
+        ? new ReadResult.Answered<Answer>(recovery.found(), answered.token())
+        : result;
   }
 }

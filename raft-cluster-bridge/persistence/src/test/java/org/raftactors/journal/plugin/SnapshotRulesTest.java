@@ -19,6 +19,7 @@ import org.raftactors.journal.internal.machine.Command;
 import org.raftactors.journal.internal.machine.Query;
 import org.raftactors.journal.internal.machine.Snapshot;
 import org.raftactors.journal.internal.writing.Deletions;
+import org.raftactors.journal.internal.writing.Instance;
 import org.raftactors.journal.internal.writing.SnapshotCalls;
 import org.raftactors.journal.testing.Entity;
 import scala.Option;
@@ -229,7 +230,7 @@ class SnapshotRulesTest {
 
   private CompletionStage<Object> load() {
     return calls
-        .load(ID, SnapshotSelectionCriteria.latest())
+        .load(ID, SnapshotSelectionCriteria.latest(), new Instance(ID))
         .thenApply(found -> found.<Object>map(selected -> selected.snapshot()).orElse("nothing"));
   }
 }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.journal.internal.machine.Answer;
 import org.raftactors.journal.internal.pekko.Internals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,15 @@ public final class CallOrder {
       new StepBound("open reads of the recoveries of a partition", 8, 2);
   private static final int ADVISED_PARTITIONS = 64;
 
+  /**
+   * The events that have come with a snapshot.
+   *
+   * @param reader the instance of the entity whose recovery has asked
+   * @param from the number at which the page was asked to begin
+   * @param askedAt monotonic nanoseconds
+   */
+  public record ReadAhead(Object reader, long from, Answer.Events page, long askedAt) {}
+
   private final JournalCluster cluster;
   private final Turns entities;
   private final Turns snapshots;
@@ -32,6 +42,7 @@ public final class CallOrder {
   private final RecoveryPermits permits;
   private final Handover<Boolean> withoutSnapshot = new Handover<>(16 << 20);
   private final Handover<String> failedWriters = new Handover<>(16 << 20);
+  private final Handover<ReadAhead> readAhead = new Handover<>(8 << 20);
   private final AtomicBoolean hasWarnedOfPartitions = new AtomicBoolean();
 
   CallOrder(ActorSystem<?> system, JournalCluster cluster) {
@@ -51,7 +62,12 @@ public final class CallOrder {
 
   /** Runs a call after the earlier calls of this process for the same entity have ended. */
   public <T> CompletionStage<T> inTurn(String id, Supplier<? extends CompletionStage<T>> call) {
-    return entities.take(id, call);
+    return entities.take(
+        id,
+        () -> {
+          readAhead.drop(id); // The call may change the events.
+          return call.get();
+        });
   }
 
   /**
@@ -88,7 +104,7 @@ public final class CallOrder {
    * entity of a large start would be ready until all entities had loaded their snapshots.
    */
   public <T> CompletionStage<T> replaying(String id, Supplier<? extends CompletionStage<T>> call) {
-    return inTurn(id, () -> recoveries.take(queueOf(id), true, call));
+    return entities.take(id, () -> recoveries.take(queueOf(id), true, call));
   }
 
   /**
@@ -106,6 +122,11 @@ public final class CallOrder {
    */
   public Handover<Boolean> withoutSnapshot() {
     return withoutSnapshot;
+  }
+
+  /** Gives what a recovery has read ahead. Use it only in the entity's turn. */
+  public Handover<ReadAhead> readAhead() {
+    return readAhead;
   }
 
   /** Gives the id of each entity's writer whose write has failed, until the entity recovers. */

@@ -18,14 +18,15 @@ public sealed interface Answer {
     return switch (in.count()) {
       case 1 -> Plain.values()[in.upTo(Plain.values().length - 1)];
       case 2 -> new Fenced(in.number());
-      case 3 -> new Events(in.number(), in.number(), in.number(), in.list(Stored::read), in.flag());
-      case 4 -> new Snapshots(in.list(Snapshot::read), in.bytes());
+      case 3 -> Events.read(in);
+      case 4 -> Snapshots.read(in);
       case 5 -> new Part(in.bytes());
       case 6 -> new State(Stored.read(in));
       case 7 -> new Clock(in.number(), in.slices());
       case 8 -> new Page(in.list(Stored::read), in.number(), in.flag());
       case 9 -> new Advanced(in.number());
       case 10 -> new Leftovers(in.list(In::text), in.list(Command.DropSave::read));
+      case 11 -> new Recovery(Snapshots.read(in), Events.read(in));
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -72,8 +73,21 @@ public sealed interface Answer {
       implements Answer {
     @Override
     public void writeTo(Out out) {
-      out.number(3).number(highest).number(deletedTo).number(newestSnapshot);
+      writeFields(out.number(3));
+    }
+
+    private void writeFields(Out out) {
+      out.number(highest).number(deletedTo).number(newestSnapshot);
       out.list(events, Stored::write).flag(more);
+    }
+
+    /** Estimates the size of the events. */
+    public long bytes() {
+      return events.stream().mapToLong(Stored::size).sum();
+    }
+
+    private static Events read(In in) {
+      return new Events(in.number(), in.number(), in.number(), in.list(Stored::read), in.flag());
     }
   }
 
@@ -81,7 +95,29 @@ public sealed interface Answer {
   record Snapshots(List<Snapshot> snapshots, ByteString firstPart) implements Answer {
     @Override
     public void writeTo(Out out) {
-      out.number(4).list(snapshots, Snapshot::write).bytes(firstPart);
+      writeFields(out.number(4));
+    }
+
+    private void writeFields(Out out) {
+      out.list(snapshots, Snapshot::write).bytes(firstPart);
+    }
+
+    private static Snapshots read(In in) {
+      return new Snapshots(in.list(Snapshot::read), in.bytes());
+    }
+
+    /** Gives the number of the first event that a recovery from the newest snapshot replays. */
+    public long nextEvent() {
+      return snapshots.isEmpty() ? 1 : snapshots.getFirst().sequenceNr() + 1;
+    }
+  }
+
+  /** A snapshot of one part or none, and all events after it. */
+  record Recovery(Snapshots found, Events events) implements Answer {
+    @Override
+    public void writeTo(Out out) {
+      found.writeFields(out.number(11));
+      events.writeFields(out);
     }
   }
 

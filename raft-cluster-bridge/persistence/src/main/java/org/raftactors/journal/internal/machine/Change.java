@@ -18,7 +18,11 @@ public record Change(long millis, List<String> tags, ByteString body) {
 
   /** Gives an upper bound of its encoded size. */
   public int size() {
-    return 20 + tags.stream().mapToInt(tag -> 3 * tag.length() + 5).sum() + body.size();
+    int size = 20 + body.size();
+    for (String tag : tags) {
+      size += 3 * tag.length() + 5;
+    }
+    return size;
   }
 
   /** Gives a digest of the body. It decides how commands are applied, so it must never change. */

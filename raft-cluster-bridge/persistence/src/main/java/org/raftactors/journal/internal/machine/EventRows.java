@@ -12,6 +12,8 @@ final class EventRows {
   // A sweep reads each event to learn its tags. This bound decides how commands are applied.
   private static final StepBound BYTES_IN_A_SWEEP = new StepBound("bytes in a sweep", 4 << 20, 1);
 
+  private static final int BYTES_WITH_A_SNAPSHOT = 64 << 10;
+
   private record Head(long highest, long deletedTo) {
     static final Codec<Head> CODEC =
         In.codec(
@@ -149,11 +151,25 @@ final class EventRows {
   }
 
   static Answer replay(Query.Replay replay, Rows rows) {
+    return replay(replay, new Portion(replay.limit()), rows);
+  }
+
+  /** Adds the later events to a snapshot if they are few, since many answers may wait at once. */
+  static Answer addTo(Answer.Snapshots found, String id, Rows rows) {
+    if (found.snapshots().stream().anyMatch(snapshot -> snapshot.parts() > 1)) {
+      return found;
+    }
+    var all = new Query.Replay(id, found.nextEvent(), Long.MAX_VALUE, Integer.MAX_VALUE);
+    Portion page = new Portion(all.limit(), BYTES_WITH_A_SNAPSHOT);
+    Answer.Events events = replay(all, page, rows);
+    return page.isFull() ? found : new Answer.Recovery(found, events);
+  }
+
+  private static Answer.Events replay(Query.Replay replay, Portion page, Rows rows) {
     String id = replay.id();
     Head head = head(id, rows);
     long from = Math.max(replay.from(), head.deletedTo + 1);
     long to = Math.min(replay.to(), head.highest);
-    Portion page = new Portion(replay.limit());
     if (from <= to && !page.isFull()) {
       rows.scan(Names.events(id, from, to), row -> page.add(row.value(Stored.CODEC)));
     }

@@ -2,6 +2,7 @@ package org.raftactors.journal.internal.machine;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -88,7 +89,10 @@ public final class In {
 
   /** Reads a text. */
   public String text() {
-    return bytes().utf8String();
+    int length = upTo(buffer.remaining());
+    int from = buffer.position();
+    buffer.position(from + length);
+    return new String(buffer.array(), buffer.arrayOffset() + from, length, StandardCharsets.UTF_8);
   }
 
   /** Reads bytes into a copy. */

@@ -48,7 +48,11 @@ public final class Out {
 
   /** Writes a text with its length. */
   public Out text(String value) {
-    return bytes(ByteString.fromArrayUnsafe(value.getBytes(StandardCharsets.UTF_8)));
+    byte[] text = value.getBytes(StandardCharsets.UTF_8);
+    number(text.length).makeRoom(text.length);
+    System.arraycopy(text, 0, bytes, length, text.length);
+    length += text.length;
+    return this;
   }
 
   /** Writes bytes with their length. */

@@ -8,10 +8,16 @@ final class Portion {
 
   private final List<Stored> changes = new ArrayList<>();
   private final int limit;
+  private final long maxBytes;
   private long bytes;
 
   Portion(int limit) {
+    this(limit, JournalMachine.PAGE_BYTES.get());
+  }
+
+  Portion(int limit, long maxBytes) {
     this.limit = limit;
+    this.maxBytes = maxBytes;
   }
 
   /** Adds a change, and tells whether there is room for another. */
@@ -22,7 +28,7 @@ final class Portion {
   }
 
   boolean isFull() {
-    return changes.size() >= limit || bytes >= JournalMachine.PAGE_BYTES.get();
+    return changes.size() >= limit || bytes >= maxBytes;
   }
 
   List<Stored> changes() {

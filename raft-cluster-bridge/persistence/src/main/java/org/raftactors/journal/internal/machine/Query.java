@@ -88,6 +88,12 @@ public sealed interface Query {
     /** With this limit, the answer is {@code Leftovers} if the entity has unfinished saves. */
     public static final int BEFORE_A_DELETION = Integer.MAX_VALUE;
 
+    /**
+     * Asks for one snapshot, and allows a {@code Recovery} as the answer. Release 0.8.0 reads this
+     * limit as 1, and never sends it.
+     */
+    public static final int WITH_EVENTS = 0;
+
     @Override
     public void writeTo(Out out) {
       out.number(2).text(id).number(minSequenceNr).number(maxSequenceNr);

@@ -142,11 +142,15 @@ final class SnapshotRows {
             find.minSequenceNr(), find.maxSequenceNr(), find.minTimestamp(), find.maxTimestamp());
     List<Snapshot> found =
         newest(find.id(), range, Math.min(Math.max(1, find.limit()), MOST_IN_AN_ANSWER), rows);
-    return new Answer.Snapshots(
-        found,
-        find.withFirstPart() && !found.isEmpty()
-            ? rows.get(Names.part(find.id(), found.get(0).writeId(), 0), PART).orElseThrow()
-            : ByteString.emptyByteString());
+    var answer =
+        new Answer.Snapshots(
+            found,
+            find.withFirstPart() && !found.isEmpty()
+                ? rows.get(Names.part(find.id(), found.get(0).writeId(), 0), PART).orElseThrow()
+                : ByteString.emptyByteString());
+    return find.limit() == Query.FindSnapshots.WITH_EVENTS
+        ? EventRows.addTo(answer, find.id(), rows)
+        : answer;
   }
 
   static Answer load(Query.LoadPart load, Rows rows) {

@@ -30,7 +30,7 @@ public final class Instance {
   private final String id;
   private volatile long highest = -1;
 
-  Instance(String id) {
+  public Instance(String id) {
     this.id = id;
   }
 

@@ -119,11 +119,11 @@ public final class SnapshotCalls {
             });
   }
 
-  /** Loads the newest snapshot that matches, for a recovering entity. */
+  /** Loads the newest snapshot that matches for a recovering entity, and reads its events ahead. */
   public CompletionStage<Optional<SelectedSnapshot>> load(
-      String id, SnapshotSelectionCriteria criteria) {
+      String id, SnapshotSelectionCriteria criteria, Instance caller) {
     return order
-        .beginning(id, () -> findInTurn(id, criteria))
+        .beginning(id, () -> inTurn(id, () -> findWithEvents(id, criteria, caller)))
         .thenCompose(found -> finishInTurn(id, criteria, found))
         .whenComplete(
             (found, failure) -> {
@@ -138,7 +138,8 @@ public final class SnapshotCalls {
   /** Loads the newest snapshot for a caller that is no entity, and so has no permit to lend. */
   public CompletionStage<Optional<SelectedSnapshot>> loadWithoutPermit(String id) {
     SnapshotSelectionCriteria criteria = SnapshotSelectionCriteria.latest();
-    return findInTurn(id, criteria).thenCompose(found -> finishInTurn(id, criteria, found));
+    return inTurn(id, () -> findNewest(id, criteria))
+        .thenCompose(found -> finishInTurn(id, criteria, found));
   }
 
   /** Loads the newest snapshot for an operator, who also needs one that cannot be deserialized. */
@@ -148,9 +149,24 @@ public final class SnapshotCalls {
         .thenCompose(found -> finish(id, criteria, found, LOAD_ATTEMPTS, Loaded::new));
   }
 
-  private CompletionStage<Answer.Snapshots> findInTurn(
-      String id, SnapshotSelectionCriteria criteria) {
-    return order.inTurnOfSnapshots(id, () -> order.recovering(id, () -> findNewest(id, criteria)));
+  private CompletionStage<Answer.Snapshots> inTurn(
+      String id, Supplier<CompletionStage<Answer.Snapshots>> find) {
+    return order.inTurnOfSnapshots(id, () -> order.recovering(id, find));
+  }
+
+  private CompletionStage<Answer.Snapshots> findWithEvents(
+      String id, SnapshotSelectionCriteria criteria, Instance caller) {
+    long askedAt = connection.setup().nanoTime();
+    return find(id, criteria, Query.FindSnapshots.WITH_EVENTS)
+        .thenApply(
+            answer -> {
+              if (!(answer instanceof Answer.Recovery(var found, var page))) {
+                return (Answer.Snapshots) answer;
+              }
+              var ahead = new CallOrder.ReadAhead(caller, found.nextEvent(), page, askedAt);
+              order.readAhead().put(id, ahead, page.bytes());
+              return found;
+            });
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> finishInTurn(
@@ -221,6 +237,10 @@ public final class SnapshotCalls {
 
   private CompletionStage<Answer.Snapshots> findNewest(
       String id, SnapshotSelectionCriteria criteria) {
+    return find(id, criteria, 1).thenApply(Answer.Snapshots.class::cast);
+  }
+
+  private CompletionStage<Answer> find(String id, SnapshotSelectionCriteria criteria, int limit) {
     var query =
         new Query.FindSnapshots(
             id,
@@ -228,9 +248,9 @@ public final class SnapshotCalls {
             criteria.maxSequenceNr(),
             criteria.minTimestamp(),
             criteria.maxTimestamp(),
-            1,
+            limit,
             true);
-    return connection.requests().read(query).thenApply(Answer.Snapshots.class::cast);
+    return connection.requests().read(query);
   }
 
   private CompletionStage<Answer> write(Command.OfEntity command) {
