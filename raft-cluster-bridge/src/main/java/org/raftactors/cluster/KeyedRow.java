@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import java.util.List;
 import org.raftactors.Codec;
 import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
@@ -14,6 +15,10 @@ public final class KeyedRow {
 
   KeyedRow(RowPage.Row row) {
     this.row = row;
+  }
+
+  static List<KeyedRow> allOf(RowPage page) {
+    return page.rows().stream().map(KeyedRow::new).toList();
   }
 
   /**

@@ -171,6 +171,21 @@ public final class RaftProjection<C, Q, R, T> {
     void put(T transaction, KeyedRow row) throws Exception;
 
     /**
+     * Has the effect of a {@link #put} for each row in turn. Override it to write the rows in one
+     * batch. After a failure, the runner tries again with {@code put}, which shows the key that
+     * fails.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param rows up to 1,000 rows of any keys, among which a row can appear more than once
+     * @throws Exception to be called again later
+     */
+    default void putAll(T transaction, List<KeyedRow> rows) throws Exception {
+      for (KeyedRow row : rows) {
+        put(transaction, row);
+      }
+    }
+
+    /**
      * Deletes one row.
      *
      * @param transaction the transaction in which the offset is stored
@@ -383,7 +398,7 @@ public final class RaftProjection<C, Q, R, T> {
     ClientLogs logs = client.plain().internal().logs(true);
     return new RaftProjection<>(
         new Feed(name, logs, true),
-        new RowTarget<>(name, new RowPages(logs, prefix), store, handler));
+        new RowTarget<>(name, new RowPages(logs, prefix), store, handler, new AtomicBoolean()));
   }
 
   /**

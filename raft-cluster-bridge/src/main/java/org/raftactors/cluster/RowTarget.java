@@ -2,10 +2,13 @@ package org.raftactors.cluster;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
 import org.raftactors.cluster.internal.client.projection.RowPages;
 import org.raftactors.cluster.internal.client.projection.Target;
@@ -13,13 +16,24 @@ import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.stream.FollowedCommand;
 
-/** Turns pages and recorded changes into calls of a {@link RaftProjection.RowHandler}. */
+/**
+ * Turns pages and recorded changes into calls of a {@link RaftProjection.RowHandler}.
+ *
+ * @param seeksFailure true from a failure of the handler until its next success, so that it gets
+ *     single rows
+ */
 record RowTarget<T>(
-    String name, RowPages pages, OffsetStore<T> store, RaftProjection.RowHandler<T> handler)
+    String name,
+    RowPages pages,
+    OffsetStore<T> store,
+    RaftProjection.RowHandler<T> handler,
+    AtomicBoolean seeksFailure)
     implements Target, Target.RowCopy {
 
-  /** The handler's work for one key. */
-  private record Step<T>(String key, OffsetStore.Work<T> work) {}
+  private static final int MOST_PUTS = 1_000;
+
+  /** A change of a row. Only a deletion has work of its own. */
+  private record Step<T>(KeyedRow row, OffsetStore.@Nullable Work<T> deletion) {}
 
   @Override
   public String load() throws Exception {
@@ -45,7 +59,7 @@ record RowTarget<T>(
   public Commit copy(RowPage page, Consumer<List<String>> suspects) {
     return commitOf(
         within -> {
-          run(within, page.rows().stream().map(this::put).toList(), suspects);
+          run(within, page.rows().stream().map(this::put).iterator(), suspects);
           if (page.next().length == 0) {
             handler.copied(within);
           }
@@ -64,9 +78,11 @@ record RowTarget<T>(
         entries.stream().flatMap(each -> each.commands().stream()).toList();
     return commitOf(
         within -> {
-          for (FollowedCommand command : commands) {
-            run(within, stepsOf(Objects.requireNonNull(command.run()).changes(), cursor), suspects);
-          }
+          var steps =
+              commands.stream()
+                  .flatMap(
+                      it -> stepsOf(Objects.requireNonNull(it.run()).changes(), cursor).stream());
+          run(within, steps.iterator(), suspects);
         });
   }
 
@@ -90,10 +106,11 @@ record RowTarget<T>(
           switch (kind) {
             case PUT -> steps.add(put(row));
             case DELETE ->
-                steps.add(new Step<>(row.key(), in -> handler.delete(in, row.key(), from)));
+                steps.add(new Step<>(new KeyedRow(row), in -> handler.delete(in, row.key(), from)));
             case DELETE_RANGE ->
                 steps.add(
-                    new Step<>(row.key(), in -> handler.deleteRange(in, row.key(), from, to)));
+                    new Step<>(
+                        new KeyedRow(row), in -> handler.deleteRange(in, row.key(), from, to)));
             default -> {} // Messages and scheduled commands are no rows.
           }
         });
@@ -116,18 +133,47 @@ record RowTarget<T>(
   }
 
   private Step<T> put(RowPage.Row row) {
-    return new Step<>(row.key(), within -> handler.put(within, new KeyedRow(row)));
+    return new Step<>(new KeyedRow(row), null);
   }
 
-  private void run(T within, List<Step<T>> steps, Consumer<List<String>> suspects)
+  /** Consecutive puts make one call. */
+  private void run(T within, Iterator<Step<T>> steps, Consumer<List<String>> suspects)
       throws Exception {
-    for (Step<T> step : steps) {
-      try {
-        step.work().run(within);
-      } catch (Throwable e) {
-        suspects.accept(List.of(step.key()));
-        throw e;
+    int most = seeksFailure.get() ? 1 : MOST_PUTS;
+    List<KeyedRow> puts = new ArrayList<>();
+    while (steps.hasNext()) {
+      Step<T> step = steps.next();
+      if (step.deletion() != null) {
+        flush(within, puts, suspects);
+        call(within, step.deletion(), List.of(step.row()), suspects);
+      } else if (puts.add(step.row()) && puts.size() == most) {
+        flush(within, puts, suspects);
       }
+    }
+    flush(within, puts, suspects);
+    seeksFailure.set(false);
+  }
+
+  private void flush(T within, List<KeyedRow> puts, Consumer<List<String>> suspects)
+      throws Exception {
+    List<KeyedRow> rows = List.copyOf(puts);
+    puts.clear();
+    if (rows.size() == 1) {
+      call(within, in -> handler.put(in, rows.getFirst()), rows, suspects);
+    } else if (rows.size() > 1) {
+      call(within, in -> handler.putAll(in, rows), rows, suspects);
+    }
+  }
+
+  private void call(
+      T within, OffsetStore.Work<T> work, List<KeyedRow> rows, Consumer<List<String>> suspects)
+      throws Exception {
+    try {
+      work.run(within);
+    } catch (Throwable e) {
+      seeksFailure.set(true);
+      suspects.accept(rows.stream().map(KeyedRow::key).distinct().toList());
+      throw e;
     }
   }
 

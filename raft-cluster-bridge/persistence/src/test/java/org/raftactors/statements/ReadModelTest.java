@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -194,6 +195,50 @@ class ReadModelTest {
       assertModel("", "clear", "copied", "clear", "copied");
       KEYS.forEach(key -> erase(client, key));
       assertModel("", "clear", "copied", "clear", "copied");
+    }
+  }
+
+  @Test
+  void handler_getsSingleRows_afterItsBatchHasFailed(@TempDir Path data) {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    var handler =
+        new RaftProjection.RowHandler<Map<String, String>>() {
+          @Override
+          public void putAll(Map<String, String> copy, List<KeyedRow> rows) {
+            calls.add("batch of " + rows.size());
+            if (calls.size() == 1) {
+              throw new IllegalStateException("the first batch fails");
+            }
+            rows.forEach(row -> model.put(copy, row));
+          }
+
+          @Override
+          public void put(Map<String, String> copy, KeyedRow row) {
+            calls.add("row");
+            model.put(copy, row);
+          }
+
+          @Override
+          public void delete(Map<String, String> copy, String key, byte[] name) {}
+
+          @Override
+          public void deleteRange(Map<String, String> copy, String key, byte[] from, byte[] to) {}
+
+          @Override
+          public void clear(Map<String, String> copy) {}
+        };
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var group = RaftGroup.of(kit.system(), "cells", 1, Cells.application(kit.system()));
+      kit.spawn(group.replica(1));
+      IntStream.range(0, 7).forEach(i -> put(group.client(), "a", "r/" + i, "1"));
+
+      RaftProjection.ofRows("model", group.client(), model, "r/", handler).start(kit.system());
+
+      assertModel("r/");
+      assertThat(calls).containsExactly("batch of 4", "row", "row", "row", "row", "batch of 3");
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
     }
   }
 

@@ -3,6 +3,7 @@ package org.raftactors.statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.statements.Ledger.Line;
@@ -11,13 +12,24 @@ import org.raftactors.statements.Ledger.Line;
 // #recipe
 final class Statements implements RaftProjection.RowHandler<Connection> {
   @Override
-  public void put(Connection sql, KeyedRow row) throws SQLException {
-    Line line = row.value(Line.class);
-    String upsert =
+  public void putAll(Connection sql, List<KeyedRow> rows) throws SQLException {
+    String text =
         "INSERT INTO statements VALUES (?, ?, ?, ?, ?) ON CONFLICT (account, name) DO UPDATE"
             + " SET number = EXCLUDED.number, cents = EXCLUDED.cents, balance = EXCLUDED.balance";
-    String account = KeyedRow.storableKey(row.key());
-    run(sql, upsert, account, row.nameBytes(), line.number(), line.cents(), line.balance());
+    try (PreparedStatement upsert = sql.prepareStatement(text)) {
+      for (KeyedRow row : rows) {
+        Line line = row.value(Line.class);
+        String account = KeyedRow.storableKey(row.key());
+        set(upsert, account, row.nameBytes(), line.number(), line.cents(), line.balance());
+        upsert.addBatch();
+      }
+      upsert.executeBatch();
+    }
+  }
+
+  @Override
+  public void put(Connection sql, KeyedRow row) throws SQLException {
+    putAll(sql, List.of(row));
   }
 
   @Override
@@ -39,10 +51,14 @@ final class Statements implements RaftProjection.RowHandler<Connection> {
 
   private static void run(Connection sql, String text, Object... values) throws SQLException {
     try (PreparedStatement statement = sql.prepareStatement(text)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
+      set(statement, values);
       statement.executeUpdate();
+    }
+  }
+
+  private static void set(PreparedStatement statement, Object... values) throws SQLException {
+    for (int i = 0; i < values.length; i++) {
+      statement.setObject(i + 1, values[i]);
     }
   }
 }
