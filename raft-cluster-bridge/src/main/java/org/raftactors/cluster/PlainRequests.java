@@ -147,8 +147,7 @@ final class PlainRequests<C, Q, R> {
     long position = space.position(key);
     try {
       return engineFor(query)
-          .read(
-              space, position, encoded(query), level, RaftClient.checked(within), results::decoded);
+          .read(space, position, encoded(query), level, RaftClient.checked(within), results);
     } catch (RequestLimits.Exceeded e) {
       return engineFor(query).rejectRead(engine.ownerOf(position), e, results::decoded);
     }
@@ -164,8 +163,7 @@ final class PlainRequests<C, Q, R> {
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
     try {
-      return engine.read(
-          partition, encoded(query), level, RaftClient.checked(within), results::decoded);
+      return engine.read(partition, encoded(query), level, RaftClient.checked(within), results);
     } catch (RequestLimits.Exceeded e) {
       return engine.rejectRead(partition.id(), e, results::decoded);
     }

@@ -607,7 +607,7 @@ public final class RaftClient<C, Q, R> {
    *     a partition gives no page within 20 seconds, or runs no {@code DiskMachine}.
    */
   public Source<KeyedRow, NotUsed> rows(String prefix) {
-    return new RowPages(plain.logs(true), prefix).all().map(KeyedRow::new);
+    return new RowPages(plain.logs(true), prefix).all().mapConcat(KeyedRow::allOf);
   }
 
   /**

@@ -70,7 +70,10 @@ public record RowPage(boolean records, byte[] next, List<Row> rows) {
 
   public List<Letter> asLetters() {
     List<byte[]> fields = new ArrayList<>(List.of(new byte[records ? 1 : 0], next));
-    rows.forEach(row -> fields.addAll(List.of(row.place, row.value)));
+    for (Row row : rows) {
+      fields.add(row.place);
+      fields.add(row.value);
+    }
     return pack(fields);
   }
 
@@ -84,11 +87,12 @@ public record RowPage(boolean records, byte[] next, List<Row> rows) {
   }
 
   private static List<Letter> pack(List<byte[]> fields) {
-    List<Letter> letters = new ArrayList<>();
+    List<Letter> letters = new ArrayList<>(fields.size());
     for (byte[] field : fields) {
       for (int left = field.length / Letter.MAX_WEIGHT, from = 0; left >= 0; left--) {
         int to = Math.min(field.length, from + Letter.MAX_WEIGHT);
-        letters.add(new Letter("", "", left, 0, 0, 0, Arrays.copyOfRange(field, from, to)));
+        byte[] body = to - from == field.length ? field : Arrays.copyOfRange(field, from, to);
+        letters.add(new Letter("", "", left, 0, 0, 0, body));
         from = to;
       }
     }
@@ -96,13 +100,20 @@ public record RowPage(boolean records, byte[] next, List<Row> rows) {
   }
 
   private static List<byte[]> unpack(List<Letter> letters) {
-    List<byte[]> fields = new ArrayList<>();
+    List<byte[]> fields = new ArrayList<>(letters.size());
     ByteArrayOutputStream field = new ByteArrayOutputStream();
+    boolean isInParts = false;
     for (Letter letter : letters) {
-      field.writeBytes(letter.body());
-      if (letter.number() == 0) {
+      if (letter.number() > 0) {
+        field.writeBytes(letter.body());
+        isInParts = true;
+      } else if (isInParts) {
+        field.writeBytes(letter.body());
         fields.add(field.toByteArray());
         field.reset();
+        isInParts = false;
+      } else {
+        fields.add(letter.body());
       }
     }
     return fields;

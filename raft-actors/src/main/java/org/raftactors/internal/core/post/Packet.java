@@ -161,8 +161,10 @@ public record Packet(Kind kind, List<Letter> letters) {
   }
 
   private static void putKey(ByteBuffer out, String key) {
-    out.putInt(key.length()).asCharBuffer().put(key);
-    out.position(out.position() + 2 * key.length());
+    out.putInt(key.length());
+    for (int i = 0; i < key.length(); i++) {
+      out.putChar(key.charAt(i));
+    }
   }
 
   /** Reads what {@link #writeTo} has written, or throws an {@link IllegalArgumentException}. */
@@ -194,7 +196,11 @@ public record Packet(Kind kind, List<Letter> letters) {
   }
 
   private static String key(ByteBuffer in) {
-    char[] units = new char[count(in)];
+    int length = count(in);
+    if (length == 0) {
+      return "";
+    }
+    char[] units = new char[length];
     for (int i = 0; i < units.length; i++) {
       units[i] = in.getChar();
     }

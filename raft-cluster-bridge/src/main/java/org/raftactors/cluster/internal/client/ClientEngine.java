@@ -430,37 +430,42 @@ public final class ClientEngine {
   /** Reads from the owner of a key. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       KeySpace keys, long position, byte[] query, ReadLevel level, Duration deadline) {
-    return read(keys, position, query, level, deadline, Function.identity());
+    traffic.accept(position);
+    var read = new PendingRead(reading, keys, position, null, query, level, deadline);
+    return read(ownerOf(position), read, Function.identity());
   }
 
-  /** Reads from the owner of a key. The stage fails only if the decoder throws. */
-  public <T> CompletionStage<T> read(
+  /** Reads from the owner of a key. The stage fails only if the codec throws. */
+  public <R> CompletionStage<ReadResult<R>> read(
       KeySpace keys,
       long position,
       byte[] query,
       ReadLevel level,
       Duration deadline,
-      Function<ReadResult<byte[]>, T> decoder) {
+      ResultDecoding<R> results) {
     traffic.accept(position);
     var read = new PendingRead(reading, keys, position, null, query, level, deadline);
-    return read(ownerOf(position), read, decoder);
+    read.results = results.codec();
+    return read(ownerOf(position), read, results::decoded);
   }
 
   /** Reads from a partition, as long as it has the given range. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       MappedPartition partition, byte[] query, ReadLevel level, Duration deadline) {
-    return read(partition, query, level, deadline, Function.identity());
+    var read = new PendingRead(reading, Addressed.NO_KEYS, 0, partition, query, level, deadline);
+    return read(partition.id(), read, Function.identity());
   }
 
-  /** Reads from a partition. The stage fails only if the decoder throws. */
-  public <T> CompletionStage<T> read(
+  /** Reads from a partition. The stage fails only if the codec throws. */
+  public <R> CompletionStage<ReadResult<R>> read(
       MappedPartition partition,
       byte[] query,
       ReadLevel level,
       Duration deadline,
-      Function<ReadResult<byte[]>, T> decoder) {
+      ResultDecoding<R> results) {
     var read = new PendingRead(reading, Addressed.NO_KEYS, 0, partition, query, level, deadline);
-    return read(partition.id(), read, decoder);
+    read.results = results.codec();
+    return read(partition.id(), read, results::decoded);
   }
 
   private <T> CompletionStage<T> read(

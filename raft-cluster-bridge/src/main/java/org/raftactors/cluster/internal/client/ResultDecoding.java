@@ -13,6 +13,10 @@ public final class ResultDecoding<R> {
     this.codec = codec;
   }
 
+  Codec<R> codec() {
+    return codec;
+  }
+
   public ProposalResult<R> decoded(ProposalResult<byte[]> result) {
     if (result instanceof ProposalResult.Committed<byte[]> committed) {
       return new ProposalResult.Committed<>(decoded(committed.result()), committed.token());
@@ -28,9 +32,12 @@ public final class ResultDecoding<R> {
     return new ProposalResult.Unknown<>(((ProposalResult.Unknown<byte[]>) result).reason());
   }
 
+  /** A replica of this actor system may have sent the value instead of its bytes. */
+  @SuppressWarnings("unchecked") // It does that only if it has the same codec.
   public ReadResult<R> decoded(ReadResult<byte[]> result) {
-    if (result instanceof ReadResult.Answered<byte[]> answered) {
-      return new ReadResult.Answered<>(decoded(answered.result()), answered.token());
+    if (result instanceof ReadResult.Answered<?> answered) {
+      R value = answered.result() instanceof byte[] bytes ? decoded(bytes) : (R) answered.result();
+      return new ReadResult.Answered<>(value, answered.token());
     }
     return ((ReadResult.Rejected<byte[]>) result).asReadResult();
   }

@@ -329,9 +329,7 @@ public final class HostAnswers<Q, R> {
     progress.otherCall(true);
     try {
       R result = machine.query(query);
-      return read.resultEncoded()
-          ? results.encode(result, ResultWriter.Kind.QUERY, read.replyTo())
-          : result;
+      return read.resultEncoded() ? results.answer(result, read.replyTo()) : result;
     } finally {
       progress.otherCall(false);
     }

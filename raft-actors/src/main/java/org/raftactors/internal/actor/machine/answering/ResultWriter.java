@@ -9,8 +9,10 @@ import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
 import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
+import org.raftactors.internal.support.codec.cbor.PlainCopy;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.ReturnedNull;
+import org.raftactors.internal.support.requests.LocalReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,16 @@ final class ResultWriter<R> {
     this.hasRemoting = system.address().hasGlobalScope();
     this.most =
         hasRemoting ? LargeMessages.get(system).maxResultBytes() : CodecCalls.MAX_LOCAL_BYTES;
+  }
+
+  /**
+   * Encodes the answer to a query as {@link #encode} does, unless its reader takes the value that
+   * it would decode, and that value can be made without the bytes. Such a value is never an array.
+   */
+  Object answer(R result, ActorRef<?> replyTo) {
+    Object copy =
+        LocalReader.decodesWith(replyTo, codec) ? PlainCopy.of(codec, result, most) : null;
+    return copy != null ? copy : encode(result, Kind.QUERY, replyTo);
   }
 
   /**

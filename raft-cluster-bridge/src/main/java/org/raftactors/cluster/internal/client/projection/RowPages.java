@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
@@ -58,9 +59,10 @@ public final class RowPages {
     return logs.host.keys();
   }
 
-  /** Returns all rows, with one page in memory. */
-  public Source<RowPage.Row, NotUsed> all() {
-    return Source.unfoldAsync(RowPage.cursorAt(0), this::unfold).mapConcat(RowPage::rows);
+  /** Returns all pages. It reads the next page while the consumer handles a page. */
+  public Source<RowPage, NotUsed> all() {
+    return Source.unfoldAsync(RowPage.cursorAt(0), this::unfold)
+        .buffer(1, OverflowStrategy.backpressure());
   }
 
   private CompletionStage<Optional<Pair<byte[], RowPage>>> unfold(byte[] cursor) {

@@ -9,6 +9,7 @@ import java.util.function.LongFunction;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Codec;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
@@ -34,6 +35,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.clientlink.ClientLink;
 import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
+import org.raftactors.internal.support.requests.LocalReader;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -66,6 +68,9 @@ public final class PendingRead extends Addressed {
 
   /** The partition that the caller named, as its node listed it; null for a read by key. */
   private final @Nullable MappedPartition listed;
+
+  /** Set before the start if the caller takes a value of this codec in place of its bytes. */
+  public @Nullable Codec<?> results;
 
   private @Nullable Course course;
   private @Nullable LeaderListener listener;
@@ -276,7 +281,9 @@ public final class PendingRead extends Addressed {
     @Override
     public RaftPartition.Command message(ActorRef<Object> replyTo) {
       long fence = on.owner().fence();
-      return new Read(query, level, true, replyTo, fence);
+      Codec<?> local = replica.path().address().hasLocalScope() ? results : null;
+      return new Read(
+          query, level, true, local == null ? replyTo : LocalReader.of(replyTo, local), fence);
     }
 
     @Override
