@@ -343,6 +343,17 @@ public final class RejectCause {
               + " After a leap of more than a week, restart a partition's only voter.");
 
   /**
+   * The request has reached the log after its end, or that end is too far ahead. A retry cannot
+   * help if the caller has chosen the end.
+   */
+  public static final RejectCause REQUEST_EXPIRED =
+      passing(
+          "request-expired",
+          RejectReason.UNAVAILABLE,
+          "The request has reached the log after its end, or that end is too far ahead. The request"
+              + " was delayed, the client's clock is wrong, or the caller has chosen that end.");
+
+  /**
    * The partition is being split, merged or removed, or the client's node has not yet learned the
    * result.
    */
@@ -518,9 +529,12 @@ public final class RejectCause {
    */
   public static RejectCause of(String code, RejectReason reason, boolean retryCanHelp) {
     RejectCause known = KNOWN.get(code);
-    return known != null && known.reason == reason && known.retryCanHelp == retryCanHelp
+    if (known == null || known.reason != reason) {
+      return new RejectCause(code, reason, retryCanHelp, "A later release has named this cause.");
+    }
+    return known.retryCanHelp == retryCanHelp
         ? known
-        : new RejectCause(code, reason, retryCanHelp, "A later release has named this cause.");
+        : new RejectCause(code, reason, retryCanHelp, known.description);
   }
 
   /** {@return the stable name of this cause, such as {@code node-not-started}} */

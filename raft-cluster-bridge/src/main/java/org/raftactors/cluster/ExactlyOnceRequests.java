@@ -22,6 +22,7 @@ import org.raftactors.cluster.internal.client.ResultDecoding;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
+import org.raftactors.cluster.internal.client.once.Until;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
@@ -172,14 +173,14 @@ final class ExactlyOnceRequests<C, R> {
    * stream that failed at it would fail at each restart, and apply it again once its id expired.
    */
   CompletionStage<ProposalResult<R>> proposeInFlow(
-      String key, C command, @Nullable RequestId id, Duration within) {
+      String key, C command, @Nullable RequestId id, Duration within, Until until) {
     return withBody(
         key,
         command,
         body ->
             id == null
                 ? plain(inOrder, key, body, within, this::outcomeInFlow)
-                : once(key, body, id, within, this::outcomeInFlow));
+                : once(key, body, id, within, id.endOr(until), this::outcomeInFlow));
   }
 
   /** Returns an id that can be {@linkplain #renew renewed}, which happens without the command. */
@@ -259,6 +260,7 @@ final class ExactlyOnceRequests<C, R> {
         key,
         body,
         within,
+        new Until(),
         at -> new ExactlyOnceEntry.Prepare(at, id, timeToLive.toMillis(), keep, body),
         end -> outcome(end, done -> new Ticket(done.position(), id.high(), id.low())));
   }
@@ -308,6 +310,7 @@ final class ExactlyOnceRequests<C, R> {
         key,
         body,
         within,
+        new Until(),
         at -> new ExactlyOnceEntry.SetTimer(at, timer, request, keep, millis, 0, body),
         end -> outcome(end, done -> Done.getInstance()));
   }
@@ -321,6 +324,7 @@ final class ExactlyOnceRequests<C, R> {
         key,
         Body.NONE,
         within,
+        new Until(),
         at -> new ExactlyOnceEntry.CancelTimer(at, timer, request, keep),
         end -> outcome(end, answer -> answer.outcome().kind() == Outcome.Kind.DONE));
   }
@@ -330,7 +334,7 @@ final class ExactlyOnceRequests<C, R> {
         engine.process().secureRandom().nextLong(), engine.process().secureRandom().nextLong());
   }
 
-  /** An id must outlive all copies of its request. */
+  /** An id must last until the end of its call, which lies a little after the deadline. */
   private long keepMillis(Duration within) {
     return Math.max(
         engine.exactlyOnce().idTimeToLive().toMillis(), 2 * RaftClient.checked(within).toMillis());
@@ -342,11 +346,29 @@ final class ExactlyOnceRequests<C, R> {
       Body body,
       Duration within,
       Function<ExactlyOnceEnd, T> decoder) {
-    return send(session, key, body, within, at -> new ExactlyOnceEntry.Plain(at, body), decoder);
+    return send(
+        session,
+        key,
+        body,
+        within,
+        new Until(),
+        at -> new ExactlyOnceEntry.Plain(at, body),
+        decoder);
   }
 
   private <T> CompletionStage<T> once(
       String key, Body body, RequestId id, Duration within, Function<ExactlyOnceEnd, T> decoder) {
+    Until own = new Until();
+    return once(key, body, id, within, body.isEmpty() ? own : id.endOr(own), decoder);
+  }
+
+  private <T> CompletionStage<T> once(
+      String key,
+      Body body,
+      RequestId id,
+      Duration within,
+      Until until,
+      Function<ExactlyOnceEnd, T> decoder) {
     long keep = keepMillis(within);
     long fingerprint = id.boundTo(body).fingerprint(body.list());
     return send(
@@ -354,6 +376,7 @@ final class ExactlyOnceRequests<C, R> {
         key,
         body,
         within,
+        until,
         at -> new ExactlyOnceEntry.Once(at, id.id(), fingerprint, keep, body),
         decoder);
   }
@@ -363,6 +386,7 @@ final class ExactlyOnceRequests<C, R> {
       String key,
       Body body,
       Duration within,
+      Until until,
       LongFunction<ExactlyOnceEntry> entry,
       Function<ExactlyOnceEnd, T> decoder) {
     Objects.requireNonNull(key, "key");
@@ -380,6 +404,7 @@ final class ExactlyOnceRequests<C, R> {
             keys -> entry.apply(keys.position(key)),
             bytes,
             RaftClient.checked(within),
+            until,
             decoder);
   }
 

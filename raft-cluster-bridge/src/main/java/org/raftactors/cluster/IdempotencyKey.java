@@ -3,6 +3,9 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,10 +15,12 @@ import java.util.regex.Pattern;
  *
  * @param text the id, without quotes and escapes
  * @param isQuoted true if it was sent in quotes
+ * @param end the caller's {@linkplain RequestId#until end}, if it has sent one
  */
-record IdempotencyKey(String text, boolean isQuoted) {
+record IdempotencyKey(String text, boolean isQuoted, Optional<Instant> end) {
 
   static final String HEADER = "Idempotency-Key";
+  static final String UNTIL = "Idempotency-Until";
 
   private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\[\"\\\\])*+)\"");
@@ -40,7 +45,17 @@ record IdempotencyKey(String text, boolean isQuoted) {
       throw new IllegalArgumentException(
           "'" + request + "' needs a unique id in the header " + HEADER + ".");
     }
-    return new IdempotencyKey(text, sent.startsWith("\""));
+    return new IdempotencyKey(
+        text, sent.startsWith("\""), request.header(UNTIL).map(IdempotencyKey::end));
+  }
+
+  private static Instant end(String sent) {
+    try {
+      return RequestId.checkedEnd(Instant.parse(sent));
+    } catch (DateTimeException | IllegalArgumentException e) {
+      String rule = " must be a time such as 2030-01-31T12:00:00Z, but is '";
+      throw new IllegalArgumentException("The header " + UNTIL + rule + sent + "'.", e);
+    }
   }
 
   private static IllegalArgumentException refusal(String rule, String sent) {

@@ -6,12 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
 import org.raftactors.RejectCause;
+import org.raftactors.cluster.internal.client.once.Until;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ final class OrderedProposals<R> {
   private final Duration within;
   private final boolean hasIds;
   private final LongSupplier nanoTime;
-  private final LongSupplier wallMillis;
+
   private final BiConsumer<Duration, Runnable> scheduler;
 
   /** The newest command of each key that has an open or failed command. */
@@ -46,24 +47,25 @@ final class OrderedProposals<R> {
       Duration within,
       boolean hasIds,
       LongSupplier nanoTime,
-      LongSupplier wallMillis,
       BiConsumer<Duration, Runnable> scheduler) {
     this.within = within;
     this.hasIds = hasIds;
     this.nanoTime = nanoTime;
-    this.wallMillis = wallMillis;
+
     this.scheduler = scheduler;
   }
 
   /**
    * Proposes the next command of the stream. Called by one thread at a time.
    *
-   * @param attempt sends the command with a deadline
+   * @param attempt sends the command with a deadline and an end
    * @return fails unless the command is committed; never completes after an earlier failure of its
    *     key
    */
   CompletionStage<Committed<R>> propose(
-      String key, Object command, Function<Duration, CompletionStage<ProposalResult<R>>> attempt) {
+      String key,
+      Object command,
+      BiFunction<Duration, Until, CompletionStage<ProposalResult<R>>> attempt) {
     CompletableFuture<Committed<R>> turn = new CompletableFuture<>();
     if (!takesMore) {
       return turn;
@@ -101,20 +103,22 @@ final class OrderedProposals<R> {
   /** One command. Its attempts follow each other, so its fields need no lock. */
   private final class Sending {
     private final Object command;
-    private final Function<Duration, CompletionStage<ProposalResult<R>>> attempt;
+    private final BiFunction<Duration, Until, CompletionStage<ProposalResult<R>>> attempt;
     private final CompletableFuture<Committed<R>> turn;
     private long deadline;
     private boolean isOvertime;
 
-    /** The end of the overtime. Only the wall clock shows both a pause and a suspension. */
-    private long overtimeEndMillis;
+    /**
+     * The end of the last call. The calls of an overtime keep it, so they cannot double that call.
+     */
+    private Until until = new Until();
 
     /** An unknown outcome of an earlier attempt, which no later rejection takes back. */
     private @Nullable ProposalResult<R> doubt;
 
     Sending(
         Object command,
-        Function<Duration, CompletionStage<ProposalResult<R>>> attempt,
+        BiFunction<Duration, Until, CompletionStage<ProposalResult<R>>> attempt,
         CompletableFuture<Committed<R>> turn) {
       this.command = command;
       this.attempt = attempt;
@@ -135,9 +139,10 @@ final class OrderedProposals<R> {
       if (stopped) {
         return;
       }
+      until = isOvertime ? until : new Until();
       var unused =
           CompletableFuture.completedFuture(left)
-              .thenCompose(attempt) // also catches what a codec throws
+              .thenCompose(time -> attempt.apply(time, until)) // also catches what a codec throws
               .thenAccept(outcome -> ended(outcome, left))
               .exceptionally(
                   failure -> {
@@ -147,19 +152,16 @@ final class OrderedProposals<R> {
     }
 
     private void ended(ProposalResult<R> outcome, Duration allowed) {
-      // A call ends early after a suspension, and late after a pause. Its id may then have expired.
-      long late = nanoTime.getAsLong() - deadline;
-      boolean isOnTime = late > -SHORTEST_PAUSE.toNanos() && late < allowed.toNanos() / 2;
       if (outcome instanceof Committed<R> committed) {
         turn.complete(committed);
       } else if (outcome instanceof ProposalResult.Rejected<R> rejected) {
         rejected(rejected);
-      } else if (hasIds && hasMetAFullTable && !isOvertime && isOnTime) {
+      } else if (hasIds && hasMetAFullTable && !isOvertime) {
         // After a lost copy, the client reports a full table as an unknown outcome. A new call gets
-        // the table's answer. An id is kept for twice the time of its call, so it outlives both.
+        // the table's answer.
         doubt = outcome;
         isOvertime = true;
-        overtimeEndMillis = wallMillis.getAsLong() + allowed.toMillis() / 2;
+        until.fix();
         sendFor(allowed.dividedBy(2));
       } else {
         fail(outcome);
@@ -177,17 +179,9 @@ final class OrderedProposals<R> {
         log.warn("a flow waits until request ids or sessions expire: {}", rejected.detail());
         scheduler.accept(pause, this::begin);
       } else if (rejected.retryCanHelp() && left.compareTo(SHORTEST_PAUSE) >= 0) {
-        scheduler.accept(pause, () -> retry(rejected, left));
+        scheduler.accept(pause, () -> send(left));
       } else {
         fail(rejected);
-      }
-    }
-
-    private void retry(ProposalResult<R> rejected, Duration left) {
-      if (isOvertime && wallMillis.getAsLong() > overtimeEndMillis) {
-        fail(rejected);
-      } else {
-        send(left);
       }
     }
 

@@ -170,8 +170,7 @@ public final class RaftFlow<C, R> {
                 materializer.system(), pause, task, materializer.executionContext());
     var process = client.hosted().process();
     OrderedProposals<R> proposals =
-        new OrderedProposals<>(
-            within, idOf != null, process::nanoTime, process::currentTimeMillis, scheduler);
+        new OrderedProposals<>(within, idOf != null, process::nanoTime, scheduler);
     HeldIds ids = new HeldIds(client.hosted().idTimeToLive(), scheduler);
     return Flow.<Pair<C, X>>create()
         .mapAsync(
@@ -218,7 +217,9 @@ public final class RaftFlow<C, R> {
                 ids.hold(left -> client.hosted().renew(key, held, left));
               }
               return proposals.propose(
-                  key, command, left -> client.hosted().proposeInFlow(key, command, id, left));
+                  key,
+                  command,
+                  (left, until) -> client.hosted().proposeInFlow(key, command, id, left, until));
             })
         .exceptionallyCompose(
             failure -> {

@@ -3,7 +3,10 @@ package org.raftactors.cluster;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.internal.client.once.Until;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.Id;
@@ -37,6 +40,9 @@ import org.raftactors.internal.support.util.Hashes;
  * split has separated the keys of its batch, or in a {@link RaftGroup} that does not record.
  */
 public final class RequestId {
+  private static final Instant EARLIEST_END = Instant.parse("1970-01-02T00:00:00Z");
+  private static final Instant LATEST_END = Instant.parse("9999-12-31T23:59:59Z");
+
   private final String text;
   private final Id id;
   private final long fingerprint;
@@ -44,11 +50,13 @@ public final class RequestId {
   /** True if the fingerprint is still to be computed from the encoded commands. */
   private final boolean awaitsCommands;
 
+  private final @Nullable Instant end;
+
   RequestId(String text, long fingerprint) {
-    this(text, fingerprint, false);
+    this(text, fingerprint, false, null);
   }
 
-  private RequestId(String text, long fingerprint, boolean awaitsCommands) {
+  private RequestId(String text, long fingerprint, boolean awaitsCommands, @Nullable Instant end) {
     if (text.isEmpty()) {
       throw new IllegalArgumentException("a request id must not be empty");
     }
@@ -56,6 +64,7 @@ public final class RequestId {
     this.id = hash(text);
     this.fingerprint = fingerprint;
     this.awaitsCommands = awaitsCommands;
+    this.end = end;
   }
 
   /**
@@ -72,7 +81,7 @@ public final class RequestId {
    * @return the id
    */
   public static RequestId forCommand(String id) {
-    return new RequestId(id, 0, true);
+    return new RequestId(id, 0, true, null);
   }
 
   /**
@@ -100,6 +109,38 @@ public final class RequestId {
    */
   public static RequestId of(String id, String content) {
     return of(id, content.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Returns this id with an end. All calls with the same key, id and end are applied at most once
+   * together, however late any of them comes. Choose the end once, before the first attempt, and
+   * pass it with every retry.
+   *
+   * <p>The partition compares the end with its log time. It rejects a call for good with {@link
+   * org.raftactors.RejectCause#REQUEST_EXPIRED} if the end has passed, or is more than {@code
+   * id-time-to-live} ahead. An earlier attempt may have been applied even then. A leader of release
+   * 0.8.0 ignores the end.
+   *
+   * @param end the time from which on the request must not be applied
+   * @return the id with that end
+   * @throws IllegalArgumentException if the end is before 2 January 1970, or after the year 9999
+   */
+  public RequestId until(Instant end) {
+    return new RequestId(text, fingerprint, awaitsCommands, checkedEnd(end));
+  }
+
+  static Instant checkedEnd(Instant end) {
+    if (end.isBefore(EARLIEST_END) || end.isAfter(LATEST_END)) {
+      throw new IllegalArgumentException(
+          "the end %s of a request id must be from %s to %s"
+              .formatted(end, EARLIEST_END, LATEST_END));
+    }
+    return end;
+  }
+
+  /** Returns the caller's end for a new call, if there is one. */
+  Until endOr(Until ofClient) {
+    return end == null ? ofClient : new Until(end);
   }
 
   /** Part of the stored format. Hashes UTF-16, since UTF-8 makes all lone surrogates the same. */
@@ -136,7 +177,7 @@ public final class RequestId {
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(command.length()).array());
       digest.update(command.bytes(), command.offset(), command.length());
     }
-    return new RequestId(text, ByteBuffer.wrap(digest.digest()).getLong());
+    return new RequestId(text, ByteBuffer.wrap(digest.digest()).getLong(), false, end);
   }
 
   /** Differs for a batch, whose recorded result has another form than that of one command. */
@@ -149,7 +190,8 @@ public final class RequestId {
     return object instanceof RequestId other
         && text.equals(other.text)
         && fingerprint == other.fingerprint
-        && awaitsCommands == other.awaitsCommands;
+        && awaitsCommands == other.awaitsCommands
+        && Objects.equals(end, other.end);
   }
 
   @Override

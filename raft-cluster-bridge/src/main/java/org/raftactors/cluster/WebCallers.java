@@ -31,6 +31,10 @@ import org.raftactors.internal.support.tracing.Tracing;
  * tenth of it is kept for the network, and the client gets the rest. Without the header, the
  * deadlines of the client's settings apply.
  *
+ * <p><b>Ends.</b> The header {@code Idempotency-Until} gives the id of a write an {@linkplain
+ * RequestId#until end}, such as {@code 2030-01-31T12:00:00Z}. A write gets 400 if that end is
+ * malformed, has passed or is too far ahead, or if the request has no {@code Idempotency-Key}.
+ *
  * <p><b>Overload.</b> Only a bounded number of requests is under way. The busy partitions share
  * these places, so one without a leader does not block the others. A further request waits for a
  * quarter of its timeout, or for 250 ms without the header, and then gets 503.
@@ -109,7 +113,10 @@ public final class WebCallers<C, Q, R> {
   public CompletionStage<WebReply> writeRepeatable(
       WebRequest request, C command, Function<? super R, WebReply> ofResult) {
     Function<R, WebReply> counted = request.counted(ofResult);
-    if (request.header(IdempotencyKey.HEADER).isPresent()) {
+    if (request
+        .header(IdempotencyKey.HEADER)
+        .or(() -> request.header(IdempotencyKey.UNTIL))
+        .isPresent()) {
       return writeOnce(request, command, true, counted);
     }
     return admit(

@@ -49,8 +49,9 @@ public record WebReply(int status, Object body, Map<String, String> headers) {
   }
 
   /**
-   * Answers a write. A rejection gets 503, with {@code Retry-After} if a retry can help. An unknown
-   * outcome gets 504, or 410 if the command was applied and only its result is lost.
+   * Answers a write. A rejection gets 503, with {@code Retry-After} if a retry can help, or 400 if
+   * it is due to the caller's {@linkplain RequestId#until end}. An unknown outcome gets 504, or 410
+   * if the command was applied and only its result is lost.
    *
    * @param outcome the outcome of the write
    * @param ofResult answers a committed command
@@ -65,7 +66,10 @@ public record WebReply(int status, Object body, Map<String, String> headers) {
     if (outcome instanceof ProposalResult.Unknown<R> unknown) {
       return of(unknown.reason() == UnknownReason.RESULT_LOST ? 410 : 504, unknown.toString());
     }
-    return ofRejection((Rejection) outcome, outcome + EARLIER_ATTEMPT);
+    var rejection = (Rejection) outcome;
+    return rejection.cause().equals(RejectCause.REQUEST_EXPIRED) && !rejection.retryCanHelp()
+        ? of(400, outcome + EARLIER_ATTEMPT)
+        : ofRejection(rejection, outcome + EARLIER_ATTEMPT);
   }
 
   /**

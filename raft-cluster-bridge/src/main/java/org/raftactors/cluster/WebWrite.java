@@ -118,7 +118,9 @@ final class WebWrite<C, R> {
   }
 
   private CompletionStage<ProposalResult<R>> propose(String id, long fingerprint) {
-    return inTime(left -> client.proposeOnce(key, command, new RequestId(id, fingerprint), left));
+    var open = new RequestId(id, fingerprint);
+    RequestId whole = header.end().map(open::until).orElse(open);
+    return inTime(left -> client.proposeOnce(key, command, whole, left));
   }
 
   private CompletionStage<ProposalResult<R>> hold(

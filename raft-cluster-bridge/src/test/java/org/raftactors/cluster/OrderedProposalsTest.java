@@ -13,14 +13,12 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.cluster.internal.client.once.Until;
 
 /** The rules by which a flow sends, retries and gives up. The first letter is a command's key. */
 class OrderedProposalsTest {
@@ -34,22 +32,18 @@ class OrderedProposalsTest {
   private final Map<String, CompletableFuture<ProposalResult<String>>> open = new HashMap<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long now;
-  private long suspendedMillis;
+  private final List<Until> ends = new ArrayList<>();
   private final OrderedProposals<String> proposals =
-      new OrderedProposals<>(
-          DEADLINE,
-          true,
-          () -> now,
-          () -> now / 1_000_000 + suspendedMillis,
-          (pause, retry) -> timers.add(retry));
+      new OrderedProposals<>(DEADLINE, true, () -> now, (pause, retry) -> timers.add(retry));
 
   private CompletableFuture<?> propose(String command) {
     return proposals
         .propose(
             command.substring(0, 1),
             command,
-            left -> {
+            (left, until) -> {
               sent.add(command);
+              ends.add(until);
               return open.computeIfAbsent(command, any -> new CompletableFuture<>());
             })
         .toCompletableFuture();
@@ -137,37 +131,20 @@ class OrderedProposalsTest {
     assertThat(outcome).isCompleted();
   }
 
-  /** A call ends early after a suspension, and late after a pause. Its id may then be forgotten. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 900})
-  void commandInDoubt_isNotSentAgain_afterItsProcessHasStoodStill(int seconds) {
-    CompletableFuture<?> outcome = propose("a1");
-    waitForRoom(RejectCause.TABLE_FULL);
-    sent.clear();
-
-    now += Duration.ofSeconds(seconds).toNanos();
-    answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
-
-    assertThat(sent).isEmpty();
-    assertThatThrownBy(outcome::join).hasMessageContaining("TIMED_OUT");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"0, 0, 1", "900, 0, 0", "0, 900, 0"})
-  void commandInDoubt_isSentAgainOnlyInTime_afterItsBackOff(int paused, int suspended, int copies) {
+  @Test
+  void commandInDoubt_keepsItsEnd_inAllFurtherCalls() {
     CompletableFuture<?> outcome = propose("a1");
     waitForRoom(RejectCause.TABLE_FULL);
     now += DEADLINE.toNanos();
     answer("a1", new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
     answer("a1", FULL);
-    sent.clear();
-
-    now += Duration.ofSeconds(paused).toNanos();
-    suspendedMillis = suspended * 1000L;
     timers.remove().run();
 
-    assertThat(sent).hasSize(copies);
-    assertThat(outcome.isCompletedExceptionally()).isEqualTo(copies == 0);
+    assertThat(outcome).isNotDone();
+    assertThat(ends.subList(1, ends.size()))
+        .hasSize(3)
+        .containsOnly(ends.get(1))
+        .doesNotContain(ends.get(0));
   }
 
   @Test

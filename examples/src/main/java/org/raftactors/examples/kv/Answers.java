@@ -85,6 +85,10 @@ final class Answers {
 
   /** Passes a rejection on, with its precise cause and whether a retry can help. */
   static WebReply rejected(Rejection rejection) {
+    if (rejection.cause().equals(RejectCause.REQUEST_EXPIRED) && !rejection.retryCanHelp()) {
+      ObjectNode body = object().put("error", "bad-end");
+      return json(400, explained(body, rejection.cause().code(), rejection.detail(), false));
+    }
     boolean isTooLarge = rejection.reason() == RejectReason.TOO_LARGE;
     ObjectNode body =
         explained(

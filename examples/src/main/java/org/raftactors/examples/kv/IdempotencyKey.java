@@ -1,6 +1,9 @@
 package org.raftactors.examples.kv;
 
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
@@ -14,6 +17,7 @@ import org.raftactors.cluster.RequestId;
 record IdempotencyKey(String text) {
 
   static final String HEADER = "Idempotency-Key";
+  static final String UNTIL = "Idempotency-Until";
 
   private static final int MAX_LENGTH = 255;
   private static final Pattern PRINTABLE = Pattern.compile("[ -~]+");
@@ -71,6 +75,19 @@ record IdempotencyKey(String text) {
    */
   RequestId idOf(KvCommand command) {
     return RequestId.of(text, content(command).toArrayUnsafe());
+  }
+
+  /** Gives an id the end that the header {@code Idempotency-Until} names. */
+  static RequestId until(Optional<RequestId> id, String end) {
+    if (id.isEmpty()) {
+      throw new IllegalArgumentException(UNTIL + " needs the header " + HEADER);
+    }
+    try {
+      return id.get().until(Instant.parse(end));
+    } catch (DateTimeException e) {
+      throw new IllegalArgumentException(
+          UNTIL + " is '" + end + "', but must be a time such as 2030-01-31T12:00:00Z", e);
+    }
   }
 
   private static ByteString content(KvCommand command) {

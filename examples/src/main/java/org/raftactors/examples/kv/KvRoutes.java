@@ -136,6 +136,8 @@ final class KvRoutes {
       id =
           call.header(IdempotencyKey.HEADER)
               .map(all -> IdempotencyKey.parse(List.of(all.split("\n", -1))).idOf(command));
+      Optional<String> end = call.header(IdempotencyKey.UNTIL);
+      id = end.isEmpty() ? id : Optional.of(IdempotencyKey.until(id, end.get()));
     } catch (IllegalArgumentException e) {
       return now(Answers.bad(e));
     }

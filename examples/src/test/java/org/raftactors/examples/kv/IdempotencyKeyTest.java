@@ -3,7 +3,9 @@ package org.raftactors.examples.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,15 @@ class IdempotencyKeyTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> parse("a", "b"))
         .withMessageContaining("2 times");
+  }
+
+  @Test
+  void end_becomesPartOfTheId() {
+    var id = parse("a").idOf(new KvCommand.Delete("k"));
+
+    assertThat(IdempotencyKey.until(Optional.of(id), "2030-01-31T13:00:00+01:00"))
+        .isEqualTo(id.until(Instant.parse("2030-01-31T12:00:00Z")))
+        .isNotEqualTo(id);
   }
 
   @Test

@@ -185,6 +185,15 @@ class KvRoutesTest {
   }
 
   @Test
+  void badEnd_isRefusedByName() throws Exception {
+    var put = HttpRequest.newBuilder(URI.create(base + "/kv/a")).PUT(BodyPublishers.ofString("x"));
+    var bytes = HttpResponse.BodyHandlers.ofByteArray();
+    put.header("Idempotency-Until", "noon");
+    badRequest(http.send(put.build(), bytes), "needs the header Idempotency-Key");
+    badRequest(http.send(put.header("Idempotency-Key", "1").build(), bytes), "'noon'");
+  }
+
+  @Test
   void encodedSlash_isPartOfTheKey() throws Exception {
     put("/kv/a%2Fcas", "slash");
     put("/kv/gr%C3%BCn", "umlaut");

@@ -200,6 +200,7 @@ class RoutesPageTest {
 
       | Status of a write | Meaning |
       |---|---|
+      | 400 `bad-end` | The `Idempotency-Until` has passed, or is too far ahead. An earlier attempt may have been applied. |
       | 409, 412 | The value or a condition forbids the write. Nothing has changed. |
       | 410 `result-lost` | The write was applied, but its result is lost, so a `cas` may not have swapped. Read the key, and do not retry. |
       | 422 | The `Idempotency-Key` was used for another request to this key. |
@@ -209,6 +210,7 @@ class RoutesPageTest {
       A write is applied once if all its attempts have the same `Idempotency-Key`, of 1 to 255 printable ASCII characters. They then get the same result, or 410.
       All clients of a key share these values, so choose a new UUID for each operation. After a 5xx or a broken connection, retry until you get 200, 409, 410 or 412,
       because other answers say nothing about earlier attempts. **Stop five minutes after the first attempt**, because a much later retry could apply the write again.
+      To rule that out, send the same [end](requests.md#late-requests) with each attempt, in the header `Idempotency-Until`.
 
       Conditions are checked atomically with the write. Keys have neither entity tags nor dates, so `If-Match` with a tag gets 412, and other conditions on tags or dates are ignored.
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.Role;
@@ -35,6 +36,9 @@ import org.raftactors.internal.network.clientlink.ClientLinks;
 import org.raftactors.internal.network.clientlink.LeaderNews;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.process.TestClock;
+import org.raftactors.internal.support.requests.Expired;
 
 /**
  * Does what the core wants done, in order. There is nothing left to decide here, and nothing to
@@ -202,11 +206,7 @@ final class Effects {
   private void answer(Effect effect) {
     if (effect instanceof Effect.RejectProposal no) {
       monitor.rejected(CoreAnswers.reasonOf(no.refusal()), 1);
-      proposalAnswers.tell(
-          no.waiter(),
-          lacksMachine(no.refusal())
-              ? answers.withoutMachine(no.leader())
-              : answers.rejected(no.refusal(), no.leader(), core.proposals().retryAfter()));
+      proposalAnswers.tell(no.waiter(), rejection(no));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
       proposalAnswers.tell(unknown.waiter(), CoreAnswers.unknown(unknown.uncertainty()));
     } else if (effect instanceof Effect.RejectRead no) {
@@ -216,6 +216,20 @@ final class Effects {
     } else {
       throw new IllegalArgumentException("no such effect: " + effect.getClass());
     }
+  }
+
+  private ProposalResult<byte[]> rejection(Effect.RejectProposal no) {
+    if (no.refusal() == Refusal.EXPIRED) {
+      // Clients in other actor systems do not see the clock of a test, but the real one.
+      long clocks =
+          TestClock.of(context.getSystem()) == null
+              ? core.clock().clocksMillis()
+              : ProcessEnvironment.of(context.getSystem()).currentTimeMillis();
+      return new Expired(core.clock().reachedMillis(), clocks).asRejection();
+    }
+    return lacksMachine(no.refusal())
+        ? answers.withoutMachine(no.leader())
+        : answers.rejected(no.refusal(), no.leader(), core.proposals().retryAfter());
   }
 
   /** All that a reader, or a snapshot that is to be up to date, must see was handed over. */

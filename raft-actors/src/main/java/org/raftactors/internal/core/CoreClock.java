@@ -48,6 +48,16 @@ public final class CoreClock {
     return state.nextTimestamp();
   }
 
+  /** Returns the log time that the last step has reached. */
+  public long reachedMillis() {
+    return state.clock.millis();
+  }
+
+  /** Returns the time that the clocks of a majority have shown in the last step. */
+  public long clocksMillis() {
+    return state.clock.clocksMillis(state.configuration(), state.now());
+  }
+
   /** Tells a leader whether the log time may be about to leap. */
   public boolean timeMayLeap(long now) {
     var unused = logTimeMillis(now);

@@ -207,6 +207,11 @@ final class LogClock {
     return latest > millis - now / MILLI + SMALL_LEAP_MILLIS;
   }
 
+  /** At a leader: the time that the clocks show, with a leap that the log time may soon follow. */
+  long clocksMillis(Configuration configuration, long now) {
+    return wanted(majority(configuration), now) + (mayLeap(configuration, now) ? ownLeapMillis : 0);
+  }
+
   /** A replica that may have leapt without telling is assumed to show what this machine shows. */
   private long latestZeroMillis(ReplicaId replica, long now) {
     long ofThisMachine = zeroMillis(self) + ownLeapMillis;

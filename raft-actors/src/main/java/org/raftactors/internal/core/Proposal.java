@@ -12,8 +12,21 @@ import org.raftactors.internal.core.membership.Fence;
  *     apply
  * @param kind of the entry
  * @param generation of the key range that it was routed by, or {@link Fence#UNFENCED}
+ * @param fromMillis the earliest time that its entry may have
+ * @param untilMillis its entry must have an earlier time than this
  */
-public record Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
+public record Proposal(
+    Payload payload,
+    Object waiter,
+    EntryKind kind,
+    long generation,
+    long fromMillis,
+    long untilMillis) {
+
+  /** A proposal whose entry may have any time. */
+  public Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
+    this(payload, waiter, kind, generation, Long.MIN_VALUE, Long.MAX_VALUE);
+  }
 
   /**
    * A proposal that names no generation.
@@ -34,5 +47,9 @@ public record Proposal(Payload payload, Object waiter, EntryKind kind, long gene
    */
   public Proposal(Payload payload, Object waiter) {
     this(payload, waiter, EntryKind.COMMAND);
+  }
+
+  boolean allows(long timestampMillis) {
+    return fromMillis <= timestampMillis && timestampMillis < untilMillis;
   }
 }

@@ -185,6 +185,10 @@ final class Proposals {
       return false;
     }
     long timestamp = state.nextTimestamp();
+    refuseExpired(timestamp);
+    if (gathered.isEmpty()) {
+      return false;
+    }
     boolean timeMayLeap = !isTimeless && state.clock.mayLeap(state.configuration(), state.now());
     if (timeMayLeap && rounds == null) {
       refuseGathered(Refusal.CLOCK_LEAPT);
@@ -207,6 +211,25 @@ final class Proposals {
     }
     appendGathered(entries, state.now());
     return true;
+  }
+
+  /** Runs whenever entries get their time, so also after a void round. */
+  private void refuseExpired(long timestamp) {
+    List<Proposal> all = gathered;
+    if (all.stream().allMatch(proposal -> proposal.allows(timestamp))) {
+      return;
+    } else if (rounds != null) {
+      rounds.retain(place -> all.get(place).allows(timestamp));
+    }
+    gathered = new ArrayList<>();
+    for (Proposal proposal : all) {
+      if (proposal.allows(timestamp)) {
+        gathered.add(proposal);
+      } else {
+        gatheredBytes -= size(proposal.payload().length());
+        reject(proposal, Refusal.EXPIRED);
+      }
+    }
   }
 
   /** Appends the records of the open round. Returns true if it has appended. */

@@ -16,6 +16,8 @@ public enum Refusal {
   NO_SPACE,
   /** The log time may be about to leap, so nothing may be counted from it. */
   CLOCK_LEAPT,
+  /** The log time is outside the times that the proposal allows for its entry. */
+  EXPIRED,
 
   /** The request names another generation than the log, or the partition is sealed. */
   FENCED,

@@ -3,6 +3,7 @@ package org.raftactors.internal.core;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.step.StepBound;
@@ -66,6 +67,19 @@ final class Rounds {
   void cancel() {
     offeredBefore = Math.max(offeredBefore, open == null ? 0 : open.entries().size());
     open = null;
+  }
+
+  /** Forgets the gathered proposals at all other places. No round may be open. */
+  void retain(IntPredicate stays) {
+    int offered = offeredBefore;
+    for (int place = 0, count = admittedAt.size(); place < count; place++) {
+      Long at = admittedAt.remove();
+      if (stays.test(place)) {
+        admittedAt.add(at);
+      } else if (place < offered) {
+        offeredBefore--;
+      }
+    }
   }
 
   /** Ends any round, and forgets the first proposals. Returns when the next one was admitted. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionSettings;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.log.RaftLog;
@@ -110,6 +111,25 @@ class RoundsTest {
 
     assertThat(rounds.get(1).waiters()).containsExactly("b", "c");
     assertThat(rounds.get(1).entries()).extracting(LogEntry::index).containsExactly(3L, 4L);
+  }
+
+  @Test
+  void proposal_isRefused_ifItsEndPassesBeforeItsVoidRoundIsRepeated() {
+    long until = rounds.get(0).entries().get(0).timestampMillis() + 100;
+    core.propose(new Proposal(Payload.of(new byte[1]), "c", EntryKind.HOSTED, 0, 0, until), now);
+    propose("d");
+    answer(0, 2);
+    commit();
+    assertThat(rounds.get(1).waiters()).containsExactly("c", "d");
+
+    core.changeMembers(0, new Configuration(List.of(SELF, OTHER), List.of(new ReplicaId(3))), now);
+    now += 200_000_000;
+    propose("e");
+    commit();
+
+    assertThat(refusals).containsExactly(Refusal.EXPIRED);
+    assertThat(rounds.get(2).waiters()).containsExactly(null, "e");
+    assertThat(rounds.get(2).admittedAt()).containsExactly(now - 200_000_000, now);
   }
 
   @Test

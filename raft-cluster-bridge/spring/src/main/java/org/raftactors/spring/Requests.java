@@ -117,6 +117,7 @@ final class Requests {
     Map<String, @Nullable String> headers = new HashMap<>();
     headers.put("Authorization", servlet.getHeader("Authorization"));
     headers.put("Request-Timeout-Ms", servlet.getHeader("Request-Timeout-Ms"));
+    headers.put("Idempotency-Until", servlet.getHeader("Idempotency-Until"));
     String first = servlet.getHeader(ID);
     if (first != null) {
       // A filter that adds the header may override only the method for its first value.

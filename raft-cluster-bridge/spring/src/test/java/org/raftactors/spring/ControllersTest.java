@@ -80,6 +80,14 @@ class ControllersTest {
   }
 
   @Test
+  void write_gets400_afterTheEndThatItsCallerNames() {
+    assertThat(
+            answer("/add", add("ended", 1), ID, "1", "Idempotency-Until", "2020-01-01T00:00:00Z"))
+        .startsWith("400 ")
+        .contains("request-expired", "has passed");
+  }
+
+  @Test
   void id_isNotShared_betweenTheCredentialsOfUnnamedCallers() {
     String one = add("tokens", 1);
     assertThat(answer("/add", one, ID, "1", "Authorization", "ann")).startsWith("200 ");

@@ -156,7 +156,7 @@ final class ExactlyOnceIntake {
       } else if (refusesAll
           || core.proposals().refuses(request.length(), proposals.size(), bytes, now)) {
         refusesAll = true;
-        add(place, request, null); // the core tells why
+        add(place, request, 0, null); // the core tells why
       } else {
         lookAt(place, request);
       }
@@ -200,7 +200,7 @@ final class ExactlyOnceIntake {
         }
       } else if (core.proposals().areEvaluated() && StoredIds.covers(entry)) {
         // A retry gets its answer even from a build that cannot read its command.
-        add(place, withLifetime(place, entry), null);
+        addWithLifetime(place, entry, null);
       } else {
         addIfReadable(place, entry);
       }
@@ -219,7 +219,7 @@ final class ExactlyOnceIntake {
         refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
       } else {
         followMessages(entry.body().packet());
-        add(place, withLifetime(place, entry), commands);
+        addWithLifetime(place, entry, commands);
         return true;
       }
       return false;
@@ -231,22 +231,31 @@ final class ExactlyOnceIntake {
       }
     }
 
-    private Payload withLifetime(int place, ExactlyOnceEntry entry) {
+    private void addWithLifetime(
+        int place, ExactlyOnceEntry entry, @Nullable List<Object> commands) {
       Payload request = batch.requests().get(place);
       if (recording.keepsIdsInRows() && StoredIds.covers(entry)) {
-        return lifetime.prolong(request, (ExactlyOnceEntry.Once) entry);
+        var once = (ExactlyOnceEntry.Once) entry;
+        add(place, lifetime.prolong(request, once), lifetime.millisInRows(once), commands);
+      } else {
+        lifetime.noteOnHeap(entry);
+        add(place, request, entry.keepMillis(), commands);
       }
-      lifetime.noteOnHeap(entry);
-      return request;
     }
 
-    private void add(int place, Payload request, @Nullable List<Object> commands) {
+    private void add(int place, Payload request, long keepMillis, @Nullable List<Object> commands) {
+      var waiter = new ExactlyOnceRequest(batch, place, commands);
+      long until = batch.endOf(place);
       proposals.add(
-          new Proposal(
-              request,
-              new ExactlyOnceRequest(batch, place, commands),
-              EntryKind.HOSTED,
-              batch.generation()));
+          until == ProposeExactlyOnce.NO_END
+              ? new Proposal(request, waiter, EntryKind.HOSTED, batch.generation())
+              : new Proposal(
+                  request,
+                  waiter,
+                  EntryKind.HOSTED,
+                  batch.generation(),
+                  until - keepMillis,
+                  until));
       bytes += request.length();
     }
 

@@ -109,7 +109,7 @@ public final class ExactlyOnceWork {
     } else if (message instanceof ShellMessage.Known known) {
       intake.lookedUp(known, now);
     } else if (message instanceof ShellMessage.QuietTick) {
-      quiet.ticked(now);
+      quiet.ticked();
     } else {
       return false;
     }

@@ -45,7 +45,6 @@ final class QuietTime {
   private static final long LOOK_MILLIS = 60_000;
 
   private static final long LONGEST_WAIT_MILLIS = 3_600_000;
-  private static final long LATE_MILLIS = 1_000;
 
   private final ActorContext<RaftPartition.Command> context;
   private final RaftCore core;
@@ -57,7 +56,6 @@ final class QuietTime {
   // These times are monotonic milliseconds.
   private long timerAt = NEVER;
   private long quietSince;
-  private long notBefore;
 
   /** The end of the log since {@link #quietSince}; -1 while nothing is watched. */
   private long lastIndex = -1;
@@ -85,20 +83,16 @@ final class QuietTime {
     if (core.proposals().lastProposedIndex() != lastIndex) {
       lastIndex = core.proposals().lastProposedIndex();
       quietSince = millis;
-      notBefore = millis;
     }
     if (timerAt <= millis) {
-      ticked(now);
+      ticked();
     } else if (timerAt <= millis + STEP_MILLIS) {
       return; // the timer comes soon enough
     }
-    long wait =
-        Math.max(quietNeeded(table.expiry(), now) - (millis - quietSince), notBefore - millis);
+    long wait = quietNeeded(table.expiry(), now) - (millis - quietSince);
     if (wait <= 0) {
       propose(millis - quietSince, now);
       wait = STEP_MILLIS;
-    } else if (wait > STEP_MILLIS) {
-      wait -= STEP_MILLIS; // A pause that ends when the entry is due makes this timer late.
     }
     wait = Math.min(wait, table.usage().sessions() > 0 ? LOOK_MILLIS : LONGEST_WAIT_MILLIS);
     if (millis + wait + MARGIN_MILLIS < timerAt) {
@@ -141,24 +135,14 @@ final class QuietTime {
     }
   }
 
-  /**
-   * A late timer shows that the process was paused. Retries that were sent in time may still wait
-   * in its sockets, and must find their ids. So they get one step in which to arrive.
-   */
-  void ticked(long now) {
-    long millis = millisAt(now);
-    notBefore = timerAt < millis - LATE_MILLIS ? millis + STEP_MILLIS : notBefore;
-    cancelTimer();
-  }
-
-  private void cancelTimer() {
+  void ticked() {
     timer.cancel();
     timerAt = NEVER;
   }
 
   void stop() {
     if (lastIndex >= 0) {
-      cancelTimer();
+      ticked();
       lastIndex = -1;
     }
   }

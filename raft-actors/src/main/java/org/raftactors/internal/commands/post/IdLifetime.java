@@ -79,6 +79,11 @@ public final class IdLifetime implements Extension {
     return ID.apply(system);
   }
 
+  /** Returns the time to live that {@link #prolong} gives a request. */
+  public long millisInRows(ExactlyOnceEntry.Once once) {
+    return Math.max(once.ttlMillis(), rowMillis);
+  }
+
   /** Returns a request whose id will be a row, with at least this process's time to live. */
   public Payload prolong(Payload request, ExactlyOnceEntry.Once once) {
     if (once.ttlMillis() >= rowMillis) {

@@ -25,6 +25,11 @@ public sealed interface ExactlyOnceEntry {
     return Body.NONE;
   }
 
+  /** {@return the least time for which the table recognizes a copy; 0 if it needs no such time} */
+  default long keepMillis() {
+    return 0;
+  }
+
   /** {@return the bytes for the log, in a new array} */
   default byte[] encode() {
     return EntryFormat.write(this, 0);
@@ -154,6 +159,11 @@ public sealed interface ExactlyOnceEntry {
      */
     public Once {
       requireDuration("the time to live", ttlMillis, 1);
+    }
+
+    @Override
+    public long keepMillis() {
+      return ttlMillis;
     }
   }
 

@@ -232,9 +232,7 @@ public final class ClientLinks implements Extension {
           new ProposeBatch(
               batch.id(), batch.commands(), back(frame, batch.replyTo()), batch.generation()));
     } else if (message instanceof ProposeExactlyOnce batch) {
-      recipient.tell(
-          new ProposeExactlyOnce(
-              batch.id(), batch.requests(), back(frame, batch.replyTo()), batch.generation()));
+      recipient.tell(batch.answeredTo(back(frame, batch.replyTo())));
     } else if (message instanceof Read read) {
       recipient.tell(
           new Read(

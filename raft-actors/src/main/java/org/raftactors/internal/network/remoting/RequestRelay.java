@@ -113,9 +113,7 @@ public final class RequestRelay {
       }
     } else if (request instanceof ProposeExactlyOnce batch) {
       List<Payload> all = batch.requests();
-      var passed =
-          new ProposeExactlyOnce(
-              batch.id(), all, briefly(back(batch.replyTo())), batch.generation());
+      var passed = batch.answeredTo(briefly(back(batch.replyTo())));
       if (!offer(to, passed, all)) {
         reject(
             batch.replyTo(), all, (first, some) -> new ExactlyOnceResult(batch.id(), first, some));
@@ -157,8 +155,9 @@ public final class RequestRelay {
   }
 
   /**
-   * Gives an exactly-once request up if it waits long in the queue of remoting, because its id may
-   * expire meanwhile. A client that still waits sends another copy.
+   * Gives an exactly-once request up if it waits long in the queue of remoting, because a leader of
+   * release 0.8.0 would apply it after its id has expired. A client that still waits sends another
+   * copy.
    */
   private <T> ActorRef<T> briefly(ActorRef<T> back) {
     long end = process.nanoTime() + LargeMessages.LOST_AFTER.toNanos();

@@ -87,7 +87,7 @@ public final class RaftSerializer extends SerializerWithStringManifest
         Map.entry(PROPOSE, bytes -> RequestFormat.readPropose(bytes, refs)),
         Map.entry(PROPOSE_BATCH, bytes -> RequestFormat.readProposeBatch(bytes, refs)),
         Map.entry(BATCH_RESULTS, ResultFormat::readBatch),
-        Map.entry(PROPOSE_EXACTLY_ONCE, bytes -> ExactlyOnceMessages.readRequests(bytes, refs)),
+        Map.entry(PROPOSE_EXACTLY_ONCE, bytes -> RequestFormat.readProposeExactlyOnce(bytes, refs)),
         Map.entry(EXACTLY_ONCE_RESULT, ExactlyOnceMessages::readResults),
         Map.entry(RESHAPE, bytes -> FenceFormat.readReshape(bytes, refs)),
         Map.entry(WRONG_GENERATION, FenceFormat::readWrongGeneration),
@@ -175,7 +175,7 @@ public final class RaftSerializer extends SerializerWithStringManifest
       out = output(buffer, RequestFormat.sizeHint(propose.command()));
       RequestFormat.write(propose, out, refs);
     } else if (message instanceof ProposeBatch batch) {
-      out = output(buffer, buffer == null ? RequestFormat.sizeHint(batch) : 0);
+      out = output(buffer, buffer == null ? RequestFormat.sizeHint(batch.commands()) : 0);
       RequestFormat.write(batch, out, refs);
     } else if (message instanceof BatchResults results) {
       out = output(buffer, buffer == null ? ResultFormat.sizeHint(results) : 0);
@@ -204,7 +204,8 @@ public final class RaftSerializer extends SerializerWithStringManifest
       out = output(buffer, part.sizeHint());
       part.write(out, refs);
     } else if (message instanceof ProposeExactlyOnce hosted) {
-      out = write(ExactlyOnceMessages.layoutOf(hosted), buffer);
+      out = output(buffer, buffer == null ? ExactlyOnceMessages.sizeHint(hosted) : 0);
+      ExactlyOnceMessages.write(hosted, out, refs);
     } else if (message instanceof ExactlyOnceResult hosted) {
       out = write(ExactlyOnceMessages.layoutOf(hosted), buffer);
     } else if (message instanceof Reshape reshape) {

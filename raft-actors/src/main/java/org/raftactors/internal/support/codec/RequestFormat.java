@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.raftactors.PartitionId;
 import org.raftactors.Propose;
 import org.raftactors.Read;
@@ -16,6 +17,7 @@ import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.requests.ProposeBatch;
+import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
 
@@ -29,6 +31,9 @@ import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
  * <p>A read with a lease or a token is written as a linearizable one, which satisfies both. Its own
  * level follows the payload, with CRC32C of all before: a release that does not know it never looks
  * there.
+ *
+ * <p>The ends of a {@link ProposeExactlyOnce} come last, after any traces: the byte 2, a long for
+ * each payload, and CRC32C of all before. Release 0.8.0 never looks there either.
  *
  * <p>Only a fenced request has version 2, in which its generation follows the version.
  */
@@ -45,6 +50,7 @@ final class RequestFormat {
   private static final int LEASE = 2;
   private static final int AT_LEAST = 3;
   private static final int TRACES = 1;
+  private static final int ENDS = 2;
   private static final int HEADER_HINT = 160;
   private static final int PAYLOAD_HEADER = 4 + 4;
 
@@ -70,12 +76,12 @@ final class RequestFormat {
     return new Propose(command, resultEncoded, refs.resolve(replyTo), generation);
   }
 
-  static int sizeHint(ProposeBatch batch) {
+  static int sizeHint(List<Payload> commands) {
     int size = HEADER_HINT;
-    for (Payload command : batch.commands()) {
+    for (Payload command : commands) {
       size = Math.addExact(size, PAYLOAD_HEADER + command.length());
     }
-    return size + TracedPayloads.bytesOfTraces(batch.commands());
+    return size + TracedPayloads.bytesOfTraces(commands);
   }
 
   static void write(ProposeBatch batch, ByteWriter out, Refs refs) {
@@ -110,23 +116,54 @@ final class RequestFormat {
     out.putHeaderChecksum();
   }
 
+  static void putEnds(List<Long> ends, ByteWriter out) {
+    if (!ends.isEmpty()) {
+      out.putByte(ENDS);
+      ends.forEach(out::putLong);
+      out.putHeaderChecksum();
+    }
+  }
+
+  /** Refuses a damaged trailer, because a request without its end could be applied twice. */
+  private static List<Long> getEnds(int count, ByteReader in) {
+    if (in.remaining() > 0 && !in.endsWithItsChecksum()) {
+      throw in.malformed("the checksum of its trailer does not fit");
+    } else if (in.remaining() == 0 || in.getByte() != ENDS) {
+      return List.of();
+    }
+    return LongStream.range(0, count).mapToObj(any -> in.getLongAtLeast(0, "end")).toList();
+  }
+
   /** Ignores damaged traces, and whatever else a later release has appended. */
   private static List<Payload> withTraces(List<Payload> commands, ByteReader in) {
-    if (in.remaining() == 0 || in.getByte() != TRACES || !in.endsWithItsChecksum()) {
+    if (in.remaining() == 0 || in.array()[in.position()] != TRACES || !in.endsWithItsChecksum()) {
       return commands;
     }
+    in.skip(1);
     Map<Integer, Traces> found = new HashMap<>();
     for (int left = in.getCount("traces", TracedPayloads.BYTES_OF_TRACE); left > 0; left--) {
       Traces traces = found.computeIfAbsent(in.getInt(), request -> new Traces(new HashMap<>()));
       traces.byPlace().put(in.getInt(), Trace.read(in.array(), in.position()));
       in.skip(Trace.BYTES);
     }
+    in.skip(Integer.BYTES); // The last checksum has covered this one.
     return TracedPayloads.of(commands, request -> found.getOrDefault(request, Traces.NONE));
   }
 
-  /** The commands are slices of the input's array. */
-  static ProposeBatch readProposeBatch(byte[] bytes, Refs refs) {
+  static ProposeExactlyOnce readProposeExactlyOnce(byte[] bytes, Refs refs) {
     ByteReader in = new ByteReader(PROPOSE_BATCH, bytes, VERSION, FENCED_VERSION);
+    ProposeBatch read = getBatch(in, refs);
+    List<Long> ends = getEnds(read.commands().size(), in);
+    return new ProposeExactlyOnce(
+        read.id(), read.commands(), read.replyTo().unsafeUpcast(), read.generation(), ends);
+  }
+
+  static ProposeBatch readProposeBatch(byte[] bytes, Refs refs) {
+    return getBatch(new ByteReader(PROPOSE_BATCH, bytes, VERSION, FENCED_VERSION), refs);
+  }
+
+  /** The commands are slices of the input's array. */
+  private static ProposeBatch getBatch(ByteReader in, Refs refs) {
     long generation = getGeneration(in);
     long id = in.getLong();
     String replyTo = in.getText("reference");
@@ -134,7 +171,8 @@ final class RequestFormat {
     int headers = in.position();
     in.skip(count * PAYLOAD_HEADER);
     in.checkHeader();
-    ByteBuffer header = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(headers);
+    ByteBuffer header =
+        ByteBuffer.wrap(in.array()).order(ByteOrder.LITTLE_ENDIAN).position(headers);
     Payload[] commands = new Payload[count];
     for (int i = 0; i < count; i++) {
       int crc32c = header.getInt();

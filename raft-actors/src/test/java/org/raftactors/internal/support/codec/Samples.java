@@ -230,7 +230,7 @@ final class Samples {
     List<Object> all = new ArrayList<>();
     all.add(new Propose(payload, true, replyTo, 1));
     all.add(new ProposeBatch(-5, List.of(payload), replyTo.narrow(), 2));
-    all.add(new ProposeExactlyOnce(-5, List.of(payload), replyTo.narrow(), 3));
+    all.add(new ProposeExactlyOnce(-5, List.of(payload), replyTo.narrow(), 3, List.of()));
     all.add(new Read(payload, ReadLevel.LINEARIZABLE, true, replyTo, Long.MAX_VALUE));
     all.add(new WrongGeneration(new PartitionId(4), -5, 2, 3, true));
     all.add(new Reshape(1, 3, Optional.empty(), replyTo.narrow()));

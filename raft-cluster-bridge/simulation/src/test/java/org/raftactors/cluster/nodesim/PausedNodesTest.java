@@ -10,11 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
-import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 
 /** The monotonic clock of a paused process goes on, and its sockets keep what arrives. */
@@ -46,31 +43,6 @@ class PausedNodesTest {
 
       assertThat(retries).allMatch(CompletableFuture::isDone);
       assertThat(KEYS.stream().map(cluster::appliedTo)).containsOnly(1L);
-    }
-  }
-
-  /**
-   * A leader that records puts the time since its last entry into the record of any write. A
-   * simulated node reads all its sockets at once, so the retry here is sent a second later instead.
-   */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void retry_isNotAppliedAgain_whenAnotherWriteComesFirstAfterThePause(int nodes) {
-    try (var cluster = new WaitingCluster(nodes, Map.of(LIFE, "1m"))) {
-      Caller caller = cluster.on(1);
-      RequestId id = RequestId.forCommand("old");
-      cluster.nodes.answer(caller.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
-      cluster.propose(caller, "a set new");
-
-      cluster.nodes.site.machines().forEach(each -> each.process().process().pause());
-      cluster.nodes.pass(200);
-      cluster.nodes.site.machines().forEach(each -> each.process().process().resume());
-      cluster.nodes.answer(caller.call(it -> it.propose("a pay 0 0"))).resultOrThrow();
-      cluster.nodes.pass(1);
-      cluster.nodes.answer(caller.call(it -> it.proposeOnce("a set old", id))).resultOrThrow();
-
-      var state = caller.call(it -> it.read("a", ReadLevel.LINEARIZABLE));
-      assertThat(cluster.nodes.answer(state).resultOrThrow()).isEqualTo("new");
     }
   }
 

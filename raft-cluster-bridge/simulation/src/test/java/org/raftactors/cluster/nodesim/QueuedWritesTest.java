@@ -19,9 +19,13 @@ import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.internal.support.codec.MessagePart;
+import org.raftactors.internal.support.requests.Expired;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
-/** Remoting keeps its queue during a cut, and that cut may outlast the request ids. */
+/**
+ * Remoting keeps its queue during a cut, and that cut may outlast the request ids. A leader of
+ * release 0.8.0 would apply a late copy, so none may reach the leader.
+ */
 @Tag("long")
 class QueuedWritesTest {
 
@@ -35,9 +39,12 @@ class QueuedWritesTest {
   private final Caller caller = cluster.remote();
   private final String leader = "n" + cluster.leaderOf("a");
 
+  private final List<Expired> lateCopies = cluster.watchLateCopies();
+
   @AfterEach
   void close() {
     cluster.close();
+    assertThat(lateCopies).isEmpty();
   }
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import org.raftactors.cluster.nodesim.clients.ClusterTexts;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
 import org.raftactors.cluster.nodesim.faults.Deployments;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
+import org.raftactors.cluster.nodesim.faults.HeldCopies;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
@@ -96,6 +97,7 @@ final class Run {
   private final Clusters clusters = new Clusters();
   private final Applications applications;
   private final AutomaticPlans automaticPlans;
+  private final HeldCopies heldCopies;
   private Progress progress;
 
   private Run(World world, Schedule schedule) {
@@ -110,6 +112,7 @@ final class Run {
     Timings.applyTo(site);
     this.applications = new Applications(site);
     this.automaticPlans = new AutomaticPlans(site);
+    this.heldCopies = new HeldCopies(site, Recording.lifeOfIds(schedule.shape().settings()));
     var unused = new Exits(site);
     var unusedMaps = new Maps(site);
     var unusedChanges = new VoterChanges(site);
@@ -204,7 +207,7 @@ final class Run {
     for (int round = 0; round < schedule.rounds(); round++) {
       clusters.load(true);
       texts.load(usesWholeApi);
-      storm.rage(round);
+      rage(storm, round);
       texts.load(false);
       clusters.load(false);
       Raises.demand(site);
@@ -233,6 +236,7 @@ final class Run {
     new Plans(site).demandTheirEnd();
     endureOutages();
     new Convergence(site).demand();
+    var unusedCount = heldCopies.releaseLate();
     clusters.clients().finish();
     applications.demandHealing(clusters.clients());
     automaticPlans.demand(clusters.clients());
@@ -247,6 +251,14 @@ final class Run {
       Tour.make(site, clusters.current().chronicle());
     }
     world.runFor(Duration.ZERO);
+  }
+
+  private void rage(Storm storm, int round) {
+    if (Recording.idsExpire(schedule.shape().settings())) {
+      heldCopies.holdSome();
+    }
+    storm.rage(round);
+    heldCopies.holdNoMore();
   }
 
   private void startFounders() {

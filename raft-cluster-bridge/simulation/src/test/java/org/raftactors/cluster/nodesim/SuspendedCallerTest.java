@@ -43,8 +43,10 @@ class SuspendedCallerTest {
       network.heal();
       machine.clock().standStill(false);
       caller.process().resume();
+      var lateCopies = cluster.watchLateCopies();
       cluster.nodes.pass(40);
 
+      assertThat(lateCopies).isEmpty();
       assertThat(stateAt(cluster, other)).isEqualTo("new");
       assertThat(write.join()).isNotInstanceOf(ProposalResult.Rejected.class);
       cluster.propose(caller, "a set later");
@@ -73,8 +75,10 @@ class SuspendedCallerTest {
       network.heal();
       machine.clock().standStill(false);
       caller.process().resume();
+      var lateCopies = cluster.watchLateCopies();
       cluster.nodes.pass(40);
 
+      assertThat(lateCopies).isEmpty();
       assertThat(stateAt(cluster, other)).isEqualTo("new");
       assertThat(retry).isDone();
     }
@@ -105,8 +109,10 @@ class SuspendedCallerTest {
         cluster.nodes.pass(1);
       }
       network.heal();
+      var lateCopies = cluster.watchLateCopies();
       cluster.nodes.pass(40);
 
+      assertThat(lateCopies).isEmpty();
       assertThat(stateAt(cluster, other)).isEqualTo("new");
       assertThat(write.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,7 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.faults.HeldCopies;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
@@ -29,6 +31,8 @@ import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.internal.support.memory.HeapUse;
 import org.raftactors.internal.support.memory.MemoryPlan;
+import org.raftactors.internal.support.requests.ExactlyOnceResult;
+import org.raftactors.internal.support.requests.Expired;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
@@ -111,6 +115,26 @@ final class WaitingCluster implements AutoCloseable {
           callers.put(at, new Caller(process.process(), process.node().client(application)));
           return started;
         });
+  }
+
+  /** Collects the refusals of late copies, which a leader of release 0.8.0 would have applied. */
+  List<Expired> watchLateCopies() {
+    List<Expired> refusals = new ArrayList<>();
+    nodes
+        .site
+        .network()
+        .watch(
+            (message, delivery) ->
+                to -> {
+                  if (HeldCopies.unwrapped(message, to) instanceof ExactlyOnceResult answer) {
+                    answer.results().stream()
+                        .map(Expired::in)
+                        .filter(Objects::nonNull)
+                        .forEach(refusals::add);
+                  }
+                  delivery.accept(to);
+                });
+    return refusals;
   }
 
   static String invoice(int number) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +57,34 @@ class WebCallersTest {
     Throwable failure = answer(failing.handle((any, e) -> e));
     assertThat(failure).hasCauseInstanceOf(ArithmeticException.class);
     assertThat(state()).isEqualTo("new");
+  }
+
+  @Test
+  void write_gets400_unlessItsEndIsWellFormedAndNear() {
+    String until = "Idempotency-Until";
+    Instant now = Instant.ofEpochMilli(cluster.nodes.node(1).clock().millis());
+    String soon = now.plusSeconds(5).toString();
+    assertThat(answer(write(post("", "", ID, "\"1\"", until, soon), "a set old")).status())
+        .isEqualTo(200);
+    cluster.nodes.pass(6);
+
+    Map.of(
+            soon,
+            "has passed",
+            now.plusSeconds(100_000).toString(),
+            "id-time-to-live",
+            "12:00",
+            "'12:00'",
+            "+99999-01-01T00:00:00Z",
+            until)
+        .forEach(
+            (end, words) ->
+                assertThat(answer(write(post("", "", ID, "2", until, end), "a set bad")).toString())
+                    .contains("400", words));
+    var withoutId =
+        call(it -> it.writeRepeatable(post("", "", until, soon), "a set bad", WebCallersTest::ok));
+    assertThat(answer(withoutId).toString()).contains("400", ID);
+    assertThat(state()).isEqualTo("old");
   }
 
   @Test

@@ -28,6 +28,7 @@ import org.raftactors.cluster.internal.client.once.ExactlyOnceCall;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceEnd;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceScope;
 import org.raftactors.cluster.internal.client.once.ExactlyOnceSender;
+import org.raftactors.cluster.internal.client.once.Until;
 import org.raftactors.cluster.internal.client.plain.PendingProposal;
 import org.raftactors.cluster.internal.client.plain.RoundSender;
 import org.raftactors.cluster.internal.client.plain.Routing;
@@ -386,6 +387,17 @@ public final class ClientEngine {
     return sender;
   }
 
+  /** Sends an exactly-once request whose end the client chooses. */
+  public <T> CompletionStage<T> submit(
+      ExactlyOnceSender sender,
+      ExactlyOnceScope scope,
+      Function<KeySpace, ExactlyOnceEntry> entry,
+      int bytes,
+      Duration deadline,
+      Function<ExactlyOnceEnd, T> decoder) {
+    return submit(sender, scope, entry, bytes, deadline, new Until(), decoder);
+  }
+
   /**
    * Sends an exactly-once request until it is answered. The stage fails only if the decoder throws.
    *
@@ -398,6 +410,7 @@ public final class ClientEngine {
       Function<KeySpace, ExactlyOnceEntry> entry,
       int bytes,
       Duration deadline,
+      Until until,
       Function<ExactlyOnceEnd, T> decoder) {
     KeySpace present = new KeySpace(environment.routes().map().initialPartitions());
     ExactlyOnceEntry made = entry.apply(present);
@@ -422,6 +435,7 @@ public final class ClientEngine {
             scope,
             keys -> keys.equals(present) ? made : entry.apply(keys),
             began + deadline.toNanos(),
+            until,
             end -> context.run(() -> answer.complete(end))));
     // A caller's cancel must not skip the release.
     return watched(stage).thenApply(Function.identity());

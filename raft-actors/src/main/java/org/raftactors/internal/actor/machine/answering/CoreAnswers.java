@@ -191,7 +191,7 @@ public final class CoreAnswers {
         switch (refusal) {
           case NOT_LEADER -> SnapshotResult.Reason.NO_LEADER;
           case OVERLOADED, TOO_LARGE -> SnapshotResult.Reason.OVERLOADED;
-          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, CLOCK_LEAPT, FENCED, STOPPED ->
+          case TRANSFERRING, STORAGE_STALLED, NO_SPACE, CLOCK_LEAPT, EXPIRED, FENCED, STOPPED ->
               SnapshotResult.Reason.UNAVAILABLE;
         };
     notTaken(request, reason, "what it must include was not confirmed: " + refusal);
@@ -221,7 +221,7 @@ public final class CoreAnswers {
       case OVERLOADED -> Duration.ofNanos(untilRoom);
       case TRANSFERRING -> soon;
       case FENCED -> Fencing.RETRY_AFTER;
-      case TOO_LARGE -> Duration.ZERO;
+      case TOO_LARGE, EXPIRED -> Duration.ZERO;
       case STORAGE_STALLED, NO_SPACE, CLOCK_LEAPT, STOPPED -> afterElection;
     };
   }
@@ -265,6 +265,7 @@ public final class CoreAnswers {
       case STORAGE_STALLED -> RejectCause.STORAGE_STALLED;
       case NO_SPACE -> RejectCause.NO_SPACE;
       case CLOCK_LEAPT -> RejectCause.CLOCK_LEAPT;
+      case EXPIRED -> RejectCause.REQUEST_EXPIRED;
       case FENCED -> RejectCause.RESHAPING;
       case STOPPED -> RejectCause.REPLICA_STOPPED;
     };

@@ -62,7 +62,6 @@ import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
-import org.raftactors.internal.core.once.ExactlyOnceTable;
 import org.raftactors.internal.core.once.Outcome;
 import org.raftactors.internal.core.post.WatchRequest;
 import org.raftactors.internal.core.reshape.Attachment;
@@ -318,12 +317,7 @@ public final class StateMachineHost<C, Q, R> {
     }
     progress.otherCall(true);
     ReplicaClock clock = blueprint.environment().clock();
-    // The gap may be a pause, after which retries wait in sockets. Only QuietTime can tell, so the
-    // last step before an expiry is left to it.
-    long quietMillis =
-        Math.min(
-            Duration.ofNanos(clock.nanos() - appliedAt).toMillis(),
-            hosted.state().progress().expiry().recordMillis() - ExactlyOnceTable.MAX_STEP_MILLIS);
+    long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
     var evaluation =
         new Evaluation<>(
             round,

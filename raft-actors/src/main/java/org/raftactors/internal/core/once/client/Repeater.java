@@ -30,7 +30,6 @@ public final class Repeater<T> implements Channel<T> {
     this.listener = listener;
   }
 
-  /** Adds a request. The caller gives it up before the table can have forgotten its id. */
   @Override
   public void adopt(Request<T> request) {
     due.add(request);

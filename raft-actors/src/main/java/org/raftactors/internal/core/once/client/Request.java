@@ -75,6 +75,15 @@ public final class Request<T> {
     return entry.position();
   }
 
+  /** {@return the time for which a table recognizes its copies; 0 if a late copy does no harm} */
+  public long keepMillis() {
+    boolean isRenewal =
+        entry instanceof ExactlyOnceEntry.Once
+            && entry.body().isEmpty()
+            && entry.body().packet() == null;
+    return isRenewal ? 0 : entry.keepMillis();
+  }
+
   /**
    * Keeps the commands of a session's request, or of one with an id, from being sent again. It gets
    * its recorded outcome, or is refused. Called while no channel has it.

@@ -14,6 +14,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.core.log.Payload;
@@ -26,6 +28,7 @@ import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.requests.ProposeBatch;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 import org.raftactors.internal.support.tracing.TracedPayloads;
 import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
@@ -88,7 +91,7 @@ class TracedRequestsTest {
   }
 
   @Test
-  void message_hasItsTracesBehindItsUnchangedBytesAndSurvivesTheirDamage() {
+  void message_hasItsTracesBehindItsUnchangedBytes() {
     Letter letter = Letter.none("a", "b").followedBy(1, new byte[] {7});
     ProposeExactlyOnce plain = delivery(letter, letter, letter);
     ProposeExactlyOnce traced = delivery(letter.traced(TRACE), letter, letter.traced(OTHER));
@@ -101,10 +104,33 @@ class TracedRequestsTest {
     var read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
     Traces traces = TracedPayloads.tracesOf(((ProposeExactlyOnce) read).requests(), 0);
     assertThat(IntStream.range(0, 3).mapToObj(traces::at)).containsExactly(TRACE, null, OTHER);
+  }
 
-    bytes[bytes.length - 10]++;
-    read = serialization.deserialize(bytes, serializer.identifier(), manifest).get();
-    assertThat(TracedPayloads.bytesOfTraces(((ProposeExactlyOnce) read).requests())).isZero();
+  /** The reader of plain batches is the one with which release 0.8.0 reads these messages, too. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ends_followTheUnchangedBytesAndAreNeverLostByDamage(boolean isTraced) {
+    Letter letter = Letter.none("a", "b").followedBy(1, new byte[] {7});
+    ProposeExactlyOnce old = delivery(isTraced ? letter.traced(TRACE) : letter);
+    var sent = new ProposeExactlyOnce(1, old.requests(), old.replyTo(), 0, List.of(77L));
+    var serialization = SerializationExtension.get(KIT.system());
+    int serializer = serialization.findSerializerFor(sent).identifier();
+    byte[] bytes = serialization.serialize(sent).get();
+    byte[] oldBytes = serialization.serialize(old).get();
+
+    var read = (ProposeExactlyOnce) serialization.deserialize(bytes, serializer, "h").get();
+    var asBatch = (ProposeBatch) serialization.deserialize(bytes, serializer, "b").get();
+
+    assertThat(bytes).startsWith(oldBytes);
+    assertThat(read.ends()).containsExactly(77L);
+    assertThat(List.of(read.requests(), asBatch.commands()))
+        .map(TracedPayloads::bytesOfTraces)
+        .containsOnly(TracedPayloads.bytesOfTraces(old.requests()));
+    for (int place = oldBytes.length; place < bytes.length; place++) {
+      byte[] damaged = bytes.clone();
+      damaged[place]++;
+      assertThat(serialization.deserialize(damaged, serializer, "h").isFailure()).isTrue();
+    }
   }
 
   private static ProposeExactlyOnce delivery(Letter... letters) {

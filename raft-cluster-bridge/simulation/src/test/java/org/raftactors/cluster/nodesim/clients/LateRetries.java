@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.clients;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -8,12 +9,14 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.RequestIds;
 import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /** Retries recorded orders of any age, including those of the cluster before a restore. */
 final class LateRetries {
@@ -23,6 +26,7 @@ final class LateRetries {
   private final Calls calls;
   private final RequestIds ids;
   private final RandomGenerator random;
+  private final RandomGenerator ofEnds;
   private final Supplier<String> newId;
   private final Duration life;
   private final boolean awaitsExpiry;
@@ -31,6 +35,7 @@ final class LateRetries {
     this.calls = calls;
     this.ids = calls.chronicle.money().ids();
     this.random = calls.world.random("late retries in " + calls.chronicle.cluster());
+    this.ofEnds = calls.world.random("ends of ids in " + calls.chronicle.cluster());
     this.newId = newId;
     this.life = Recording.lifeOfIds(settings);
     this.awaitsExpiry = Recording.idsExpire(settings) && random.nextInt(4) == 0;
@@ -38,6 +43,19 @@ final class LateRetries {
 
   void sent(Order order) {
     ids.sent(order, life);
+  }
+
+  /** Lets the caller of a new order choose its end, in a third of the cases. */
+  void endSometimes(Order order, Caller at) {
+    if (ofEnds.nextInt(3) == 0) {
+      long millis = ProcessEnvironment.of(at.system()).currentTimeMillis();
+      ids.endsAt(order, Instant.ofEpochMilli(millis + ofEnds.nextLong(life.toMillis() * 5 / 4)));
+    }
+  }
+
+  RequestId idOf(Order order) {
+    RequestId id = Payments.idOf(order);
+    return ids.endOf(order).map(id::until).orElse(id);
   }
 
   void sendSometimes(Caller at) {
@@ -55,7 +73,7 @@ final class LateRetries {
     Order retry = new Order(key, Order.Kind.RETRY, newId.get(), 0, first.request());
     String command = retry.toString();
     return calls
-        .call(at, command, () -> at.client(key).proposeOnce(key, command, Payments.idOf(retry)))
+        .call(at, command, () -> at.client(key).proposeOnce(key, command, idOf(retry)))
         .thenAccept(
             result -> {
               calls.demandKeptResult(command, result);

@@ -133,6 +133,7 @@ public final class Payments {
     } else if (random.nextInt(4) > 0) {
       calls.watch(send(at, order));
     } else {
+      retries.ifPresent(each -> each.endSometimes(order, at));
       sendWithId(at, order);
       calls.later(Duration.ofSeconds(3), again -> sendWithId(again, order));
     }
@@ -243,7 +244,7 @@ public final class Payments {
 
   private void sendWithId(Caller at, Order order) {
     String key = order.account();
-    RequestId id = idOf(order);
+    RequestId id = retries.map(each -> each.idOf(order)).orElse(idOf(order));
     retries.ifPresent(each -> each.sent(order));
     calls.judge(
         calls.call(

@@ -1,16 +1,20 @@
 package org.raftactors.cluster.nodesim.money;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**
  * Judges the request ids of recorded orders in one cluster. A late retry is a harmless {@link
- * Order.Kind#RETRY}, which must get the first answer, and is booked only if the id has expired.
+ * Order.Kind#RETRY}, which must get the first answer, and is booked only if the id has expired. If
+ * all attempts of an order name one end, no retry may ever be booked. Copies of one call share an
+ * end too, and {@link Money} finds their second booking.
  */
 public final class RequestIds {
 
@@ -23,6 +27,7 @@ public final class RequestIds {
   private final World world;
   private final Map<String, Duration> lives = new HashMap<>();
   private final Map<String, List<Booking>> bookings = new HashMap<>();
+  private final Map<String, Instant> ends = new HashMap<>();
   private final List<Order> orders = new ArrayList<>();
 
   RequestIds(World world) {
@@ -32,12 +37,22 @@ public final class RequestIds {
   /** A restored or recovered state must have the id of each order that it has booked. */
   void beginWith(Books books, RequestIds parent) {
     lives.putAll(parent.lives);
+    ends.putAll(parent.ends);
     books.bookings.values().forEach(all -> all.forEach(this::booked));
   }
 
   /** Notes that an order is sent with an id that has this time to live. */
   public void sent(Order order, Duration life) {
     lives.put(order.id(), life);
+  }
+
+  /** Gives all attempts of an order one end, before the first of them. */
+  public void endsAt(Order order, Instant end) {
+    ends.put(order.request(), end);
+  }
+
+  public Optional<Instant> endOf(Order order) {
+    return Optional.ofNullable(ends.get(order.request()));
   }
 
   /** Returns the booked orders that have an id. */
@@ -54,6 +69,8 @@ public final class RequestIds {
     List<Booking> earlier = bookings.computeIfAbsent(order.request(), any -> new ArrayList<>());
     if (earlier.isEmpty()) {
       orders.add(order);
+    } else if (ends.containsKey(order.request())) {
+      world.fail("exactly once", booking + " has the id and the end of " + earlier);
     } else {
       // An id ages with the time of the log, and in an idle partition with the leader's clock.
       Booking last = earlier.get(earlier.size() - 1);

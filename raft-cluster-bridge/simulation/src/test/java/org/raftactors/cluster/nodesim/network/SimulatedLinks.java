@@ -265,7 +265,11 @@ public final class SimulatedLinks implements ReplicaLinks {
             "messages", connection.waitingBytes() + " bytes wait on the client link to " + link.to);
       } else if (link.open == connection) {
         connection.send(
-            "", bytes.length, to -> to.links().clients.accept(ClientFrame.decode(bytes)));
+            "",
+            bytes.length,
+            endpoint
+                .network()
+                .watched(message, to -> to.links().clients.accept(ClientFrame.decode(bytes))));
       }
     }
 

@@ -46,14 +46,13 @@ final class ExactlyOnceBatch {
     return Traces.of(Objects.requireNonNull(copies.get(index)).entry().body());
   }
 
-  /** Returns the earliest deadline of the calls whose copies have no answer yet. */
-  long earliestDeadline() {
-    long earliest = Long.MAX_VALUE;
+  /** Returns the ends of all copies, none of which may have its answer yet. */
+  List<Until> ends() {
+    List<Until> ends = new ArrayList<>(copies.size());
     for (Copy<ExactlyOnceCall> copy : copies) {
-      ExactlyOnceCall call = copy == null ? null : copy.request().tag();
-      earliest = call == null ? earliest : Math.min(earliest, call.deadline);
+      ends.add(Objects.requireNonNull(Objects.requireNonNull(copy).request().tag()).until);
     }
-    return earliest;
+    return ends;
   }
 
   int unanswered() {

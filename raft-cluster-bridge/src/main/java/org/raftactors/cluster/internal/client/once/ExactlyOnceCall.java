@@ -16,8 +16,10 @@ public final class ExactlyOnceCall {
   /** Makes the entry. A node that joins learns the key space only after it has started. */
   final Function<KeySpace, ExactlyOnceEntry> entry;
 
-  /** Monotonic nanoseconds. Each suspension of the machine brings it forward. */
-  long deadline;
+  /** Monotonic nanoseconds. */
+  final long deadline;
+
+  final Until until;
 
   /** The time at which half of the time from its arrival to its deadline has passed. */
   long halfTime;
@@ -31,10 +33,12 @@ public final class ExactlyOnceCall {
       ExactlyOnceScope scope,
       Function<KeySpace, ExactlyOnceEntry> entry,
       long deadline,
+      Until until,
       Consumer<ExactlyOnceEnd> receiver) {
     this.scope = scope;
     this.entry = entry;
     this.deadline = deadline;
+    this.until = until;
     this.receiver = receiver;
   }
 }

@@ -32,6 +32,7 @@ import org.raftactors.internal.core.once.client.Ending;
 import org.raftactors.internal.core.once.client.Lane;
 import org.raftactors.internal.core.once.client.Listener;
 import org.raftactors.internal.core.once.client.Request;
+import org.raftactors.internal.support.requests.Expired;
 
 /**
  * The open calls of one sender to one partition, with their deadlines. Turns the answers of
@@ -49,6 +50,7 @@ final class ExactlyOnceCalls implements Listener<ExactlyOnceCall> {
           RejectCause.COMMAND_FAILED,
           RejectCause.KEY_SUSPENDED,
           RejectCause.KEY_NOT_OWNED,
+          RejectCause.REQUEST_EXPIRED,
           RejectCause.MESSAGE_TOO_LARGE);
 
   /** The time after which a call in doubt is sent again, if a full table has refused it. */
@@ -133,6 +135,11 @@ final class ExactlyOnceCalls implements Listener<ExactlyOnceCall> {
    * @return false if the pipeline should pause, and then send its open requests again
    */
   boolean take(Copy<ExactlyOnceCall> copy, ProposalResult<byte[]> result, long now) {
+    Expired expired = Expired.in(result);
+    if (expired != null) {
+      takeExpired(copy, expired);
+      return true;
+    }
     boolean settled = passToChannel(copy, result);
     Request<ExactlyOnceCall> request = copy.request();
     ExactlyOnceCall call = request.tag();
@@ -148,10 +155,35 @@ final class ExactlyOnceCalls implements Listener<ExactlyOnceCall> {
     }
     FinalRefusal earlier = finalRefusals.get(call);
     if (earlier != null && !request.isInDoubt()) {
-      rejection = earlier.rejection();
-      channel.giveUp(request);
+      endOrRepeat(call, request, earlier.rejection());
     }
     return false;
+  }
+
+  /** A copy with the same end would be refused too, so the call only waits for its other copies. */
+  private void takeExpired(Copy<ExactlyOnceCall> copy, Expired expired) {
+    Request<ExactlyOnceCall> request = copy.request();
+    ExactlyOnceCall call = request.tag();
+    channel.refused(copy, false);
+    if (call != null && channel.stopRepeating(request)) {
+      finalRefusals.put(call, new FinalRefusal(expired.asRejection(), Long.MAX_VALUE));
+      if (!request.isInDoubt()) {
+        endOrRepeat(call, request, expired.asRejection());
+      }
+    }
+  }
+
+  /** Goes on with a call whose copies have all been refused, one of them finally. */
+  private void endOrRepeat(
+      ExactlyOnceCall call, Request<ExactlyOnceCall> request, Rejected<byte[]> refusal) {
+    Expired expired = Expired.in(refusal);
+    if (expired != null && call.until.correct(expired)) {
+      finalRefusals.remove(call);
+      channel.repeat(request);
+    } else {
+      rejection = expired == null ? refusal : call.until.explain(expired);
+      channel.giveUp(request);
+    }
   }
 
   /** Tells whether a refusal concerns its own request, so that other requests can succeed. */
@@ -201,10 +233,14 @@ final class ExactlyOnceCalls implements Listener<ExactlyOnceCall> {
             || Declined.isForItsEffects(rejected));
   }
 
-  /** Counts a time that the monotonic clock has missed towards the deadlines. */
-  void suspended(long nanos) {
-    open.keySet().forEach(call -> call.deadline -= nanos);
-    earliestDeadline = Long.MIN_VALUE;
+  /** Ends the calls whose end has passed by the wall clock of this process. */
+  void expireByWallClock(long millis) {
+    rejection = Rejections.of(RejectCause.REQUEST_EXPIRED);
+    open.entrySet().stream()
+        .filter(each -> each.getKey().until.wallMillis() <= millis)
+        .map(Map.Entry::getValue)
+        .toList()
+        .forEach(channel::giveUp);
   }
 
   /** Ends the calls whose deadline has come, and repeats those whose pause is over. */

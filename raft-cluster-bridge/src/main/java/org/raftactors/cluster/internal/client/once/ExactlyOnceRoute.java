@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.client.once;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +29,7 @@ import org.raftactors.internal.core.once.LaneId;
 import org.raftactors.internal.core.once.client.Lane;
 import org.raftactors.internal.core.once.client.Request;
 import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
+import org.raftactors.internal.support.requests.Expired;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
 
 /**
@@ -37,12 +37,10 @@ import org.raftactors.internal.support.requests.ProposeExactlyOnce;
  * timer. Guarded by the sender's lock. Without open calls it does no work.
  */
 final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
-  /** Keeps a call with a very short deadline from stopping the other calls of its batch. */
-  private static final long LEAST_TIME_TO_LEAVE = Duration.ofSeconds(5).toNanos();
 
   final Owner owner;
   final ExactlyOnceCalls calls;
-
+  final LogTime logTime;
   private final ClientEnvironment environment;
   private final BiFunction<ExactlyOnceRoute, Runnable, Runnable> step;
   private final ExactlyOncePipeline pipeline;
@@ -71,6 +69,7 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
     this.owner = owner;
     this.calls = calls;
     this.step = step;
+    this.logTime = new LogTime(environment);
     this.timer = new PipelineTimer(environment, () -> step.apply(this, this::ring));
     this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
     this.listener =
@@ -131,28 +130,29 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
     LaneId id = lane == null ? null : lane.id();
     if (id != null) {
       List<Payload> close = List.of(Payload.of(new ExactlyOnceEntry.Close(id).encode()));
-      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, () -> true)));
+      replica(pipeline.target()).ifPresent(to -> to.tell(message(0, close, List.of(), () -> true)));
     }
   }
 
-  private ProposeExactlyOnce message(long id, List<Payload> entries, BooleanSupplier isInTime) {
-    long fence = owner.fence();
-    return new ProposeExactlyOnce(id, entries, environment.replies().actorFor(id, isInTime), fence);
+  private ProposeExactlyOnce message(
+      long id, List<Payload> entries, List<Long> ends, BooleanSupplier isInTime) {
+    return new ProposeExactlyOnce(
+        id, entries, environment.replies().actorFor(id, isInTime), owner.fence(), ends);
   }
 
   /**
-   * A batch must not leave the queue of remoting after the deadline of any of its calls, because
-   * that call's id may have expired. Its other calls are sent again. Remoting may ask before this
-   * route has noticed a pause or a suspension, so the answer depends only on the clocks.
+   * A leader of release 0.8.0 ignores the ends. So no copy leaves this process after its end has
+   * passed by the wall clock, which shows both a pause and a suspension. Remoting asks on any
+   * thread.
    */
-  private BooleanSupplier isInTime(ExactlyOnceBatch batch) {
-    if (lane() != null) {
-      return () -> true; // A partition refuses the calls of an expired session itself.
-    }
-    long left = Math.max(batch.earliestDeadline() - batch.sentAt, LEAST_TIME_TO_LEAVE);
-    long endMillis = environment.process().currentTimeMillis() + left / 1_000_000;
-    long end = batch.sentAt + left;
-    return () -> environment.now() < end && environment.process().currentTimeMillis() < endMillis;
+  private BooleanSupplier isInTime(List<Until> ends) {
+    long first = ends.stream().mapToLong(Until::wallMillis).min().orElse(Long.MAX_VALUE);
+    return () -> environment.process().currentTimeMillis() < first;
+  }
+
+  private void expireByWallClock() {
+    calls.expireByWallClock(environment.process().currentTimeMillis());
+    advance();
   }
 
   void advance() {
@@ -180,16 +180,26 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
   @Override
   public void send(ExactlyOnceBatch batch, List<Payload> entries) {
     ActorRef<RaftPartition.Command> replica = replica(batch.to).orElse(null);
-    if (replica == null) {
+    List<Until> ends = lane() == null ? batch.ends() : List.of();
+    BooleanSupplier isInTime = isInTime(ends);
+    boolean isLate = !isInTime.getAsBoolean();
+    if (replica == null || isLate) {
       ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
       answered(batch, 0, Collections.nCopies(entries.size(), no));
+      if (isLate) {
+        later(this::expireByWallClock);
+      }
       return;
     }
     BatchReplies replies = environment.replies();
     batch.id =
         replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
     ProposeExactlyOnce message =
-        message(batch.id, transport.traced(entries, batch::tracesAt), isInTime(batch));
+        message(
+            batch.id,
+            transport.traced(entries, batch::tracesAt),
+            ends.stream().map(Until::millis).toList(),
+            isInTime);
     // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
     // way.
     if (pipeline.messagesInFlight() == 1
@@ -226,6 +236,12 @@ final class ExactlyOnceRoute implements ExactlyOnceEffects, WriteLink.Waiter {
     later(
         () -> {
           batch.sent.arrived().run();
+          for (ProposalResult<byte[]> result : results) {
+            Expired refusal = Expired.in(result);
+            if (refusal != null) {
+              logTime.refused(refusal, batch.sentAt);
+            }
+          }
           pipeline.answered(batch, first, results, environment.now());
           if (pipeline.isSureOfTarget()) {
             environment.leaders().served(partition.id(), pipeline.target());

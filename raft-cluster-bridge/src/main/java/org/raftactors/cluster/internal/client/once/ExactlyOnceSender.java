@@ -44,9 +44,8 @@ public final class ExactlyOnceSender {
   /** Time between two looks at a cluster that is not known yet. */
   private static final long LOOK_INTERVAL = Duration.ofMillis(20).toNanos();
 
-  private static final long LEAST_SUSPENSION_MILLIS = 5_000;
-
   private final ClientEnvironment environment;
+  private final LogTime.Clocks clocks;
   private final LongConsumer traffic;
   private final boolean session;
   private final Duration timeToLive;
@@ -60,15 +59,13 @@ public final class ExactlyOnceSender {
   /** The map that all routes fit. */
   private ClusterMap map;
 
-  /** The least difference between the wall clock and the monotonic clock since the last leap. */
-  private long offsetMillis = Long.MAX_VALUE;
-
   private boolean stopped;
   private boolean closed;
 
   public ExactlyOnceSender(
       ClientEnvironment environment, LongConsumer traffic, boolean session, Duration timeToLive) {
     this.environment = environment;
+    this.clocks = LogTime.Clocks.of(environment.process());
     this.traffic = traffic;
     this.map = environment.routes().map();
     this.session = session;
@@ -96,6 +93,9 @@ public final class ExactlyOnceSender {
 
   public void submit(ExactlyOnceCall call) {
     step(() -> {
+          if (!session) { // A partition refuses the calls of an expired session itself.
+            call.until.begin(clocks.read(environment));
+          }
           if (stopped) {
             end(call, new ExactlyOnceEnd.Unanswered(Rejections.NODE_STOPPED));
           } else if (closed) {
@@ -167,6 +167,9 @@ public final class ExactlyOnceSender {
     // A command that is sent in an expired lane would end in doubt if its answer were lost.
     if (lane != null && now - route.usedAt() >= timeToLive.toNanos() / 2) {
       lane.renew();
+    }
+    if (request.keepMillis() > 0) {
+      call.until.choose(call.deadline, request.keepMillis(), route.logTime);
     }
     route.add(call, request, now);
   }
@@ -253,31 +256,9 @@ public final class ExactlyOnceSender {
     completions.add(() -> call.receiver.accept(end));
   }
 
-  /**
-   * Deadlines stand still while the machine is suspended, but the partitions forget ids meanwhile.
-   * Only the wall clock shows that, so its leaps count towards the deadlines. Unsent calls end too,
-   * because their callers may have retried at another node. A partition refuses the calls of an
-   * expired session itself.
-   */
-  private void followSuspension() {
-    long offset = environment.process().currentTimeMillis() - environment.now() / 1_000_000;
-    offsetMillis = Math.min(offsetMillis, offset);
-    if (!session && offset - offsetMillis >= LEAST_SUSPENSION_MILLIS) {
-      long missed = Math.min(offset - offsetMillis, Integer.MAX_VALUE) * 1_000_000;
-      long now = environment.now();
-      offsetMillis = offset;
-      held.forEach(call -> call.deadline -= missed);
-      endHeld(call -> call.deadline <= now, new ExactlyOnceEnd.Unanswered(Rejections.NO_ANSWER));
-      for (ExactlyOnceRoute route : routes.values()) {
-        route.calls.suspended(missed);
-        route.advance();
-      }
-    }
-  }
-
   /** Runs one input. Returns the ends that it brought, to be run without the lock. */
   private synchronized Runnable step(Runnable input) {
-    followSuspension();
+
     followMap();
     input.run();
     if (completions.isEmpty()) {

@@ -212,7 +212,8 @@ public final class Addresses {
   /**
    * Lets clients use this node as a relay. Only good connections are used, so that requests do not
    * pile up for a node that is slow or gone. Requests that have waited in a socket during a long
-   * standstill are dropped, because their ids may have expired.
+   * standstill are dropped, because a leader of release 0.8.0 would apply them after their ids have
+   * expired.
    */
   public void openRelay(NodeRecord cluster, NodeId self, NodeState state) {
     RequestRelay.open(

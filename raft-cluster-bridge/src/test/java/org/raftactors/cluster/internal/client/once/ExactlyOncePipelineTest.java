@@ -114,6 +114,7 @@ class ExactlyOncePipelineTest implements ExactlyOnceEffects {
               ExactlyOnceScope.BY_KEY,
               keys -> entry,
               now + withinMillis * MILLI,
+              new Until(),
               end -> assertThat(ends.put(number, end)).isNull());
       pipeline.add(call, Request.of(call, entry), now);
     }

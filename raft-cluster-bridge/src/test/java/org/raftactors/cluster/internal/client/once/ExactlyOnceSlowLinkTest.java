@@ -95,7 +95,8 @@ class ExactlyOnceSlowLinkTest implements ExactlyOnceEffects {
     ExactlyOnceEntry entry = new ExactlyOnceEntry.Plain(0, Body.of(Command.of(new byte[bytes])));
     for (int i = 0; i < count; i++) {
       ExactlyOnceCall call =
-          new ExactlyOnceCall(ExactlyOnceScope.BY_KEY, keys -> entry, now + 30 * SECOND, ends::add);
+          new ExactlyOnceCall(
+              ExactlyOnceScope.BY_KEY, keys -> entry, now + 30 * SECOND, new Until(), ends::add);
       pipeline.add(call, Request.of(call, entry), now);
     }
     pipeline.advance(now);
