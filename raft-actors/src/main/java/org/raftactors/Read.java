@@ -1,5 +1,6 @@
 package org.raftactors;
 
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.internal.core.log.Payload;
@@ -18,13 +19,42 @@ import org.raftactors.internal.support.codec.bounded.CodecCalls;
  *     if the result is encoded
  * @param generation of the key range that the sender goes by, see {@link #fenced}; 0 for none,
  *     which a partition takes only in its first generation
+ * @param deadline how long the reader waits, see {@link #withDeadline}
+ * @param queueTime how long the read may wait behind other queries, up to {@code max-queue-time}
  */
 public record Read(
-    Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo, long generation)
+    Payload query,
+    ReadLevel level,
+    boolean resultEncoded,
+    ActorRef<?> replyTo,
+    long generation,
+    Duration deadline,
+    Duration queueTime)
     implements RaftPartition.Command {
 
+  private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+
   /**
-   * Refuses a negative generation.
+   * Refuses a negative generation or time.
+   *
+   * @param query the encoded query
+   * @param level required freshness of the answer
+   * @param resultEncoded true for the answer as bytes
+   * @param replyTo gets the answer
+   * @param generation at least 0
+   * @param deadline at least zero
+   * @param queueTime at least zero
+   */
+  public Read {
+    Fence.checkRequested(generation);
+    if (deadline.isNegative() || queueTime.isNegative()) {
+      throw new IllegalArgumentException(
+          "deadline = " + deadline + ", queueTime = " + queueTime + ": must not be negative");
+    }
+  }
+
+  /**
+   * A request without a deadline.
    *
    * @param query the encoded query
    * @param level required freshness of the answer
@@ -32,8 +62,10 @@ public record Read(
    * @param replyTo gets the answer
    * @param generation at least 0
    */
-  public Read {
-    Fence.checkRequested(generation);
+  @InternalApi
+  public Read(
+      Payload query, ReadLevel level, boolean resultEncoded, ActorRef<?> replyTo, long generation) {
+    this(query, level, resultEncoded, replyTo, generation, UNLIMITED, UNLIMITED);
   }
 
   /**
@@ -87,6 +119,24 @@ public record Read(
    * @return the fenced request
    */
   public Read fenced(long routedBy, ActorRef<Object> answerTo) {
-    return new Read(query, level, resultEncoded, answerTo, routedBy);
+    return new Read(query, level, resultEncoded, answerTo, routedBy, deadline, queueTime);
+  }
+
+  /**
+   * Tells the replica how long the reader waits. The replica rejects the read with {@code
+   * OVERLOADED} instead of beginning its query later, or after other queries have delayed it for
+   * half of that time.
+   *
+   * @param within counts from the arrival at the replica
+   * @return the request with that deadline
+   */
+  public Read withDeadline(Duration within) {
+    return new Read(query, level, resultEncoded, replyTo, generation, within, within.dividedBy(2));
+  }
+
+  /** {@return true if the read limits its deadline or its queue time} */
+  @InternalApi
+  public boolean isTimed() {
+    return !deadline.equals(UNLIMITED) || !queueTime.equals(UNLIMITED);
   }
 }

@@ -10,7 +10,8 @@ import org.raftactors.PartitionId;
 /**
  * Bounds the requests of {@link WebCallers} that are under way, so that each is answered soon. The
  * partitions that have requests share the places equally, so a partition without a leader does not
- * block the others. Thread-safe. A turn may complete under the lock, so its dependents must be
+ * block the others. The reads and the writes of a partition have separate shares, so slow reads do
+ * not block writes. Thread-safe. A turn may complete under the lock, so its dependents must be
  * short.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal only to themselves.
@@ -19,12 +20,15 @@ final class WebAdmission {
   /** The partitions share this many waiting requests, too. */
   static final int MOST_WAITING = 10_000;
 
+  /** The reads or the writes of one partition. */
+  record Traffic(PartitionId partition, boolean reads) {}
+
   private static final class Share {
     final Set<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
     int taken;
   }
 
-  private final Map<PartitionId, Share> shares = new HashMap<>();
+  private final Map<Traffic, Share> shares = new HashMap<>();
   private final int places;
 
   WebAdmission(int places) {
@@ -35,8 +39,8 @@ final class WebAdmission {
    * Waits for a place, in the order of arrival. The result is true when the request has one, and
    * false if too many wait. Complete it with false to end the wait.
    */
-  synchronized CompletableFuture<Boolean> enter(PartitionId partition) {
-    Share share = shares.computeIfAbsent(partition, any -> new Share());
+  synchronized CompletableFuture<Boolean> enter(Traffic traffic) {
+    Share share = shares.computeIfAbsent(traffic, any -> new Share());
     if (share.waiting.size() * shares.size() >= MOST_WAITING) {
       return CompletableFuture.completedFuture(false);
     }
@@ -50,12 +54,12 @@ final class WebAdmission {
   }
 
   /** Returns the place of a request that has its outcome. */
-  synchronized void leave(PartitionId partition) {
-    Share share = shares.getOrDefault(partition, new Share());
+  synchronized void leave(Traffic traffic) {
+    Share share = shares.getOrDefault(traffic, new Share());
     share.taken--;
     admit(share);
     if (share.taken == 0) {
-      shares.remove(partition);
+      shares.remove(traffic);
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.internal.client.routing.Rejections;
 import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.ThreadContext;
@@ -36,8 +36,9 @@ import org.raftactors.internal.support.tracing.Tracing;
  * malformed, has passed or is too far ahead, or if the request has no {@code Idempotency-Key}.
  *
  * <p><b>Overload.</b> Only a bounded number of requests is under way. The busy partitions share
- * these places, so one without a leader does not block the others. A further request waits for a
- * quarter of its timeout, or for 250 ms without the header, and then gets 503.
+ * these places, so one without a leader does not block the others, and slow reads do not block
+ * writes. A further request waits for a quarter of its timeout, or for 250 ms without the header,
+ * and then gets 503.
  *
  * <p>The functions that make replies run like the callbacks of the client, and must not block.
  *
@@ -122,6 +123,7 @@ public final class WebCallers<C, Q, R> {
     return admit(
         request,
         () -> client.keys().ofCommand(command),
+        false,
         client.deadline(),
         (key, within) ->
             client
@@ -145,6 +147,7 @@ public final class WebCallers<C, Q, R> {
               return admit(
                   request,
                   () -> isRepeatable ? key : request.useId(client, key),
+                  false,
                   client.hosted().deadline(),
                   (same, within) -> {
                     var write = new WebWrite<>(client, request, header, key, command, within);
@@ -167,11 +170,14 @@ public final class WebCallers<C, Q, R> {
     return admit(
         request,
         () -> client.keys().ofQuery(query),
+        true,
         client.deadline(),
-        (key, within) ->
-            client
-                .read(key, query, ReadLevel.LINEARIZABLE, within)
-                .thenApply(outcome -> WebReply.ofRead(outcome, ofResult)));
+        (key, within) -> {
+          var read = client.read(key, query, ReadLevel.LINEARIZABLE, within).toCompletableFuture();
+          var unusedIfGone =
+              request.abandoned().thenRun(() -> read.complete(Rejections.NO_ANSWER.asReadResult()));
+          return read.thenApply(outcome -> WebReply.ofRead(outcome, ofResult));
+        });
   }
 
   /**
@@ -226,12 +232,12 @@ public final class WebCallers<C, Q, R> {
 
   /** Begins the work when the request has a place, unless its time is over or it has its reply. */
   private CompletionStage<WebReply> admit(
-      WebRequest request, Supplier<String> keyOf, Duration usual, Work work) {
+      WebRequest request, Supplier<String> keyOf, boolean reads, Duration usual, Work work) {
     return answer(
         request,
         reply -> {
           String key = keyOf.get();
-          PartitionId partition = client.plain().partitionOf(key);
+          var traffic = new WebAdmission.Traffic(client.plain().partitionOf(key), reads);
           Function<Boolean, CompletionStage<WebReply>> begin =
               admitted -> {
                 if (!admitted) {
@@ -244,10 +250,10 @@ public final class WebCallers<C, Q, R> {
                             rest.toNanos() <= 0 || reply.isDone() || request.abandoned().isDone()
                                 ? completedFuture(BUSY)
                                 : work.begin(key, rest))
-                    .whenComplete((any, failure) -> admission.leave(partition));
+                    .whenComplete((any, failure) -> admission.leave(traffic));
               };
           var unusedStart = request.nanosSinceFirstUse(process.nanoTime());
-          CompletableFuture<Boolean> turn = admission.enter(partition);
+          CompletableFuture<Boolean> turn = admission.enter(traffic);
           return turn.isDone() ? turn.thenCompose(begin) : later(request, turn, begin);
         });
   }

@@ -16,12 +16,12 @@ class WebAdmissionTest {
   void excess_waitsInOrder_unlessItsCallerHasGone() {
     var turns = enter(1, 7);
     turns.get(4).complete(false);
-    admission.leave(new PartitionId(1));
+    admission.leave(writesOf(1));
     assertThat(turns.get(5)).isCompletedWithValue(true);
     assertThat(turns.get(6)).isNotDone();
 
     turns.get(6).complete(false);
-    admission.leave(new PartitionId(1));
+    admission.leave(writesOf(1));
     assertThat(admitted(enter(1, 2))).isOne();
   }
 
@@ -42,15 +42,17 @@ class WebAdmissionTest {
   @Test
   void partitionWithoutRequests_hasNoShare() {
     var unused = enter(1, 1);
-    admission.leave(new PartitionId(1));
+    admission.leave(writesOf(1));
 
     assertThat(admitted(enter(2, 100))).isEqualTo(4);
   }
 
   private List<CompletableFuture<Boolean>> enter(int partition, int requests) {
-    return Stream.generate(() -> admission.enter(new PartitionId(partition)))
-        .limit(requests)
-        .toList();
+    return Stream.generate(() -> admission.enter(writesOf(partition))).limit(requests).toList();
+  }
+
+  private static WebAdmission.Traffic writesOf(int partition) {
+    return new WebAdmission.Traffic(new PartitionId(partition), false);
   }
 
   private static long admitted(List<CompletableFuture<Boolean>> turns) {

@@ -85,7 +85,7 @@ class LimitsPageTest {
       |---|---|---|
       | Requests of one client | {raft-actors.node.client.max-in-flight} | `max-in-flight` |
       | Bytes of these requests | four fifths of the [share](#the-heap) `client` | `max-in-flight-bytes` |
-      | Expected waiting time of a write at its leader | {raft-actors.partition.max-queue-time} | `max-queue-time` |
+      | Expected waiting time of a write at its leader, and of a read behind other queries | {raft-actors.partition.max-queue-time} | `max-queue-time` |
       | Writes of a partition that are not committed | {raft-actors.partition.max-uncommitted-bytes} | `max-uncommitted-bytes` |
       | Committed entries of a partition that are not applied | {raft-actors.partition.max-apply-backlog-bytes} | `max-apply-backlog-bytes` |
       | Waiting reads of a replica | {raft-actors.partition.max-pending-reads} | `max-pending-reads` |

@@ -19,6 +19,7 @@ import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.actor.machine.answering.ProposalAnswers;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.host.HostMessage;
 import org.raftactors.internal.actor.machine.host.Incarnation;
@@ -171,7 +172,7 @@ final class Effects {
     } else if (effect instanceof Effect.Evaluate evaluate) {
       host.tell(new HostMessage.Evaluate(evaluate.round()));
     } else if (effect instanceof Effect.ServeRead serve) {
-      serve(serve.waiter());
+      serve(serve.waiter(), serve.readIndex());
     } else if (effect instanceof Effect.Fetch fetch) {
       fetch(fetch);
     } else if (effect instanceof Effect.LeadershipChanged change) {
@@ -233,13 +234,13 @@ final class Effects {
   }
 
   /** All that a reader, or a snapshot that is to be up to date, must see was handed over. */
-  private void serve(Object waiter) {
+  private void serve(Object waiter, long readIndex) {
     if (waiter instanceof TakeSnapshot request) {
       snapshots.take(request);
     } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
       confirmation.done().accept(true);
     } else {
-      serve((Read) waiter);
+      serve((ReadQueue.Place) waiter, readIndex, now);
     }
   }
 
@@ -248,13 +249,14 @@ final class Effects {
       CoreAnswers.reject(request, refusal);
     } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
       confirmation.done().accept(false);
-    } else if (lacksMachine(refusal)) {
-      monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
-      CoreAnswers.tell(((Read) waiter).replyTo(), answers.withoutMachine(leader).asReadResult());
     } else {
+      Read read = ((ReadQueue.Place) waiter).read();
       monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
-      long untilRoom = unanswered.readRetryAfter(core.reads().pending(), now);
-      answers.reject((Read) waiter, refusal, leader, untilRoom);
+      if (lacksMachine(refusal)) {
+        CoreAnswers.tell(read.replyTo(), answers.withoutMachine(leader).asReadResult());
+      } else {
+        answers.reject(read, refusal, leader);
+      }
     }
   }
 
@@ -265,8 +267,8 @@ final class Effects {
   }
 
   /** Has a read answered from what is applied, behind everything that was handed over so far. */
-  void serve(Read read) {
-    unanswered.add(read);
+  void serve(ReadQueue.Place read, long readIndex, long monotonicNow) {
+    unanswered.progress().reads().add(read, readIndex, monotonicNow);
     host.tell(new HostMessage.Query(read));
   }
 

@@ -10,20 +10,21 @@ import org.raftactors.Token;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaClock;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.core.RaftCore;
-import org.raftactors.internal.core.Refusal;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.post.WatchRequest;
 import org.raftactors.internal.core.sleep.WakeCause;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
+import org.raftactors.internal.support.requests.ReadInquiry;
 
 /** Decides what becomes of a read that has just come: confirmed first, served at once, refused. */
 final class ReadIntake {
 
-  private final UnansweredRequests unanswered;
+  private final ReadQueue queue;
   private final CoreAnswers answers;
   private final ReplicaMonitor monitor;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
@@ -36,7 +37,7 @@ final class ReadIntake {
       ReplicaBlueprint<?, ?, ?> blueprint,
       ActorSystem<?> system,
       ReplicaMonitor monitor) {
-    this.unanswered = unanswered;
+    this.queue = unanswered.progress().reads();
     this.answers = answers;
     this.monitor = monitor;
     this.blueprint = blueprint;
@@ -44,11 +45,19 @@ final class ReadIntake {
   }
 
   void read(RaftCore core, Effects effects, Read read, long now) {
-    unanswered.readArrives(core.reads().pending(), now);
-    if (unanswered.openReads() >= blueprint.settings().core().maxPendingReads()) {
+    if (ReadInquiry.isOne(read)) {
+      boolean isRunning =
+          queue.isRunning(ReadInquiry.checksumIn(read))
+              && core.machine().condition(now) != MachineCondition.STALLED;
+      CoreAnswers.tell(read.replyTo(), ReadInquiry.answer(isRunning));
+      return;
+    }
+    ReadQueue.Place place = placeOf(read, now);
+    // The count bounds the memory of the reads that wait behind a command that hangs.
+    if (queue.isTooLongFor(place, now)
+        || queue.size() >= blueprint.settings().core().maxPendingReads()) {
       monitor.rejected(RejectReason.OVERLOADED, 1);
-      long untilRoom = unanswered.readRetryAfter(core.reads().pending(), now);
-      answers.reject(read, Refusal.OVERLOADED, core.leader(), untilRoom);
+      CoreAnswers.tell(read.replyTo(), answers.overloaded());
     } else if (read.level() instanceof ReadLevel.Stale stale && stale.token().isPresent()) {
       readAtLeast(core, read, stale.token().get(), now);
     } else if (read.level() instanceof ReadLevel.Stale
@@ -56,18 +65,18 @@ final class ReadIntake {
       monitor.rejected(RejectReason.RESTORING, 1);
       CoreAnswers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale && WatchRequest.isIn(read.query())) {
-      watch(core, effects, read, stale, now);
+      watch(core, effects, place, stale, now);
     } else if (read.level() instanceof ReadLevel.Stale stale) {
       core.wake(WakeCause.REQUEST, now);
       // The clock may have stood still with the process: nobody knows how old the state is.
       if (blueprint.logStore().mayPromise(system)
           && answersSoon(core, now)
           && isRecent(core, stale, now)) {
-        effects.serve(read);
+        effects.serve(place, 0, now);
       } else if (core.reads().isStaleFromRest(now)
           && core.machine().condition(now) == MachineCondition.SERVING
           && blueprint.logStore().mayPromise(system)) {
-        core.reads().read(strict(read), now);
+        core.reads().read(placeOf(strict(read), now), now);
       } else {
         monitor.rejected(RejectReason.UNAVAILABLE, 1);
         RejectCause cause =
@@ -82,9 +91,9 @@ final class ReadIntake {
       if (leased != null) {
         monitor.node().count(Counter.LEASE_READS);
       }
-      core.reads().read(read, leased, now);
+      core.reads().read(place, leased, now);
     } else {
-      core.reads().read(read, now);
+      core.reads().read(place, now);
     }
   }
 
@@ -92,12 +101,14 @@ final class ReadIntake {
    * A watch does not wake the replica, because any change will. A rejection only sends the client
    * to another replica, so it is not counted.
    */
-  private void watch(RaftCore core, Effects effects, Read read, ReadLevel.Stale stale, long now) {
+  private void watch(
+      RaftCore core, Effects effects, ReadQueue.Place place, ReadLevel.Stale stale, long now) {
     if (core.machine().condition(now) == MachineCondition.SERVING
         && (isRecent(core, stale, now) || core.reads().isStaleFromRest(now))) {
-      effects.serve(read);
+      effects.serve(place, 0, now);
     } else {
-      CoreAnswers.reject(read, RejectCause.REPLICA_LAGGING, core.leader(), answers.afterElection());
+      CoreAnswers.reject(
+          place.read(), RejectCause.REPLICA_LAGGING, core.leader(), answers.afterElection());
     }
   }
 
@@ -121,7 +132,10 @@ final class ReadIntake {
         token.partition().equals(blueprint.spec().partition())
             && token.generation() <= core.members().fence().generation();
     core.reads()
-        .read(strict(read), isOwn ? new LogPosition(token.index(), token.term()) : null, now);
+        .read(
+            placeOf(strict(read), now),
+            isOwn ? new LogPosition(token.index(), token.term()) : null,
+            now);
   }
 
   /** A state machine that is blocked before it is far enough would still answer a stale read. */
@@ -131,7 +145,13 @@ final class ReadIntake {
         ReadLevel.LINEARIZABLE,
         read.resultEncoded(),
         read.replyTo(),
-        read.generation());
+        read.generation(),
+        read.deadline(),
+        read.queueTime());
+  }
+
+  private ReadQueue.Place placeOf(Read read, long now) {
+    return new ReadQueue.Place(read, blueprint.settings().core().maxQueueTime(), now);
   }
 
   /** A blocked state machine answers from what it has applied; the only voter's reads may wait. */

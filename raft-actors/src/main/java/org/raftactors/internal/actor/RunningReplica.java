@@ -14,6 +14,7 @@ import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
 import org.raftactors.Role;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
@@ -433,6 +434,7 @@ final class RunningReplica<C, Q, R> {
             snapshots::ledTerm,
             incarnation.monitor()::sized,
             incarnation.monitor()::stored,
+            () -> incarnation.monitor().rejected(RejectReason.OVERLOADED, 1),
             recovery.replayCheck());
     incarnation
         .host()

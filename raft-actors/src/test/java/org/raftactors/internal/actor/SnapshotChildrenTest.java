@@ -138,7 +138,11 @@ class SnapshotChildrenTest {
                         new UnansweredRequests().progress(),
                         context.getSelf(),
                         new StateMachineHost.Surroundings(
-                            () -> -1, size -> {}, stored -> {}, new ReplayCheck(WriteMark.NONE))),
+                            () -> -1,
+                            size -> {},
+                            stored -> {},
+                            () -> {},
+                            new ReplayCheck(WriteMark.NONE))),
                     "state-machine");
             SnapshotChildren children =
                 new SnapshotChildren(context, blueprint, snapshots, hostRef);

@@ -234,13 +234,7 @@ public final class ClientLinks implements Extension {
     } else if (message instanceof ProposeExactlyOnce batch) {
       recipient.tell(batch.answeredTo(back(frame, batch.replyTo())));
     } else if (message instanceof Read read) {
-      recipient.tell(
-          new Read(
-              read.query(),
-              read.level(),
-              read.resultEncoded(),
-              back(frame, read.replyTo()),
-              read.generation()));
+      recipient.tell(read.fenced(read.generation(), back(frame, read.replyTo()).unsafeUpcast()));
     } else {
       shortcuts.getOrDefault(recipient, recipient::tell).accept(message);
     }

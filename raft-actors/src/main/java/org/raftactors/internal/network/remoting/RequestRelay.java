@@ -119,9 +119,7 @@ public final class RequestRelay {
             batch.replyTo(), all, (first, some) -> new ExactlyOnceResult(batch.id(), first, some));
       }
     } else if (request instanceof Read read) {
-      ActorRef<?> replyTo = back(read.replyTo());
-      var passed =
-          new Read(read.query(), read.level(), read.resultEncoded(), replyTo, read.generation());
+      Read passed = read.fenced(read.generation(), back(read.replyTo()).unsafeUpcast());
       if (!offer(to, passed, List.of(read.query()))) {
         read.replyTo().<Object>unsafeUpcast().tell(NO_ROOM.asReadResult());
       }

@@ -30,7 +30,7 @@ import org.raftactors.internal.support.tracing.TracedPayloads.Traces;
  *
  * <p>A read with a lease or a token is written as a linearizable one, which satisfies both. Its own
  * level follows the payload, with CRC32C of all before: a release that does not know it never looks
- * there.
+ * there. The deadline and the queue time of a read come last, in the same way.
  *
  * <p>The ends of a {@link ProposeExactlyOnce} come last, after any traces: the byte 2, a long for
  * each payload, and CRC32C of all before. Release 0.8.0 never looks there either.
@@ -49,6 +49,7 @@ final class RequestFormat {
   private static final int STALE = 1;
   private static final int LEASE = 2;
   private static final int AT_LEAST = 3;
+  private static final int TIMES = 4;
   private static final int TRACES = 1;
   private static final int ENDS = 2;
   private static final int HEADER_HINT = 160;
@@ -194,6 +195,12 @@ final class RequestFormat {
     }
     putPayload(read.query(), out);
     putCheaperLevel(read.level(), out);
+    if (read.isTimed()) {
+      out.putByte(TIMES);
+      out.putLong(nanos(read.deadline()));
+      out.putLong(nanos(read.queueTime()));
+      out.putHeaderChecksum();
+    }
   }
 
   private static void putCheaperLevel(ReadLevel level, ByteWriter out) {
@@ -211,12 +218,11 @@ final class RequestFormat {
     }
   }
 
-  /** Leaves what a later release has put there unread. */
-  private static ReadLevel getCheaperLevel(ByteReader in, ReadLevel otherwise) {
-    int kind = in.remaining() > 0 ? in.getByte() : LINEARIZABLE;
-    if (kind != LEASE && kind != AT_LEAST) {
-      return otherwise;
-    }
+  private static int getKindOfAddition(ByteReader in) {
+    return in.remaining() > 0 ? in.getByte() : LINEARIZABLE;
+  }
+
+  private static ReadLevel getCheaperLevel(ByteReader in, int kind) {
     ReadLevel level =
         kind == LEASE
             ? ReadLevel.LEASE
@@ -237,8 +243,19 @@ final class RequestFormat {
     String replyTo = in.getText("reference");
     ReadLevel level = getLevel(in);
     Payload query = getPayload(in);
+    int kind = getKindOfAddition(in);
+    if (kind == LEASE || kind == AT_LEAST) {
+      level = getCheaperLevel(in, kind);
+      kind = getKindOfAddition(in);
+    }
+    if (kind != TIMES) { // What a later release has put there stays unread.
+      return new Read(query, level, resultEncoded, refs.resolve(replyTo), generation);
+    }
+    Duration deadline = Duration.ofNanos(in.getLongAtLeast(0, "deadline"));
+    Duration queueTime = Duration.ofNanos(in.getLongAtLeast(0, "queue time"));
+    in.checkHeader();
     return new Read(
-        query, getCheaperLevel(in, level), resultEncoded, refs.resolve(replyTo), generation);
+        query, level, resultEncoded, refs.resolve(replyTo), generation, deadline, queueTime);
   }
 
   private static ReadLevel getLevel(ByteReader in) {

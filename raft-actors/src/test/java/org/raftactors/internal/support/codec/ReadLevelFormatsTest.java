@@ -3,6 +3,7 @@ package org.raftactors.internal.support.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -39,8 +40,12 @@ class ReadLevelFormatsTest {
       };
 
   private static byte[] bytes(ReadLevel level) {
+    return bytes(Read.encoded(new byte[] {1, 2, 3}, level, READER));
+  }
+
+  private static byte[] bytes(Read read) {
     ByteWriter out = ByteWriter.ofSize(16);
-    RequestFormat.write(Read.encoded(new byte[] {1, 2, 3}, level, READER), out, REFS);
+    RequestFormat.write(read, out, REFS);
     return out.toArray();
   }
 
@@ -79,6 +84,30 @@ class ReadLevelFormatsTest {
       assertGuardedFrom(known.length + 1, bytes, each -> RequestFormat.readRead(each, REFS));
       bytes[known.length] = 99;
       assertThat(RequestFormat.readRead(bytes, REFS).level()).isEqualTo(ReadLevel.LINEARIZABLE);
+    }
+  }
+
+  @Test
+  void timesOfARead_followAllOlderFields() {
+    for (ReadLevel level :
+        List.of(
+            ReadLevel.LINEARIZABLE,
+            ReadLevel.LEASE,
+            ReadLevel.stale(Duration.ZERO),
+            ReadLevel.atLeast(Samples.token()))) {
+      byte[] known = bytes(level);
+      byte[] bytes =
+          bytes(
+              Read.encoded(new byte[] {1, 2, 3}, level, READER)
+                  .withDeadline(Duration.ofSeconds(3)));
+
+      Read read = RequestFormat.readRead(bytes, REFS);
+
+      assertThat(bytes).startsWith(known);
+      assertThat(read.level()).isEqualTo(level);
+      assertThat(read.deadline()).hasSeconds(3);
+      assertThat(read.queueTime()).hasMillis(1_500);
+      assertGuardedFrom(known.length + 1, bytes, each -> RequestFormat.readRead(each, REFS));
     }
   }
 

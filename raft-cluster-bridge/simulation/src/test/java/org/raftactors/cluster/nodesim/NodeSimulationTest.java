@@ -24,6 +24,7 @@ import org.raftactors.cluster.nodesim.clients.Waits;
 import org.raftactors.cluster.nodesim.faults.ClockLeap;
 import org.raftactors.cluster.nodesim.faults.FalseAlarm;
 import org.raftactors.cluster.nodesim.faults.Outage;
+import org.raftactors.cluster.nodesim.faults.Peak;
 import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.money.CallHistory;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
@@ -133,7 +134,8 @@ class NodeSimulationTest {
 
   private static Schedule draw(long seed, UnaryOperator<Schedule> features) {
     Schedule drawn = features.apply(Recording.addTo(Run.draw(seed)));
-    return ClockLeap.addTo(Outage.addTo(LowLevel.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)))));
+    Schedule limited = LowLevel.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)));
+    return Peak.addTo(ClockLeap.addTo(Outage.addTo(limited)));
   }
 
   private static Schedule chosenSteps(Schedule schedule) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.faults.HeldCopies;
+import org.raftactors.cluster.nodesim.machine.Costs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
@@ -56,11 +58,13 @@ final class WaitingCluster implements AutoCloseable {
 
   /**
    * "KEY set STATE" sets the state of a key, and "KEY clear" deletes its rows. "KEY pay FROM TO"
-   * pays those invoices of a range that the partition owns.
+   * pays those invoices of a range that the partition owns. The Optional hides the simulation from
+   * the store, which would warn of its fields.
    */
-  private static final class Invoices implements DiskMachine<String, String, String> {
+  private record Invoices(Optional<Costs> costs) implements DiskMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command, DiskState state) {
+      costs.orElseThrow().runCommand();
       String[] words = command.split(" ", -1);
       switch (words[1]) {
         case "set" -> state.of(words[0]).put("state", PlainCodecs.TEXT, words[2]);
@@ -76,6 +80,7 @@ final class WaitingCluster implements AutoCloseable {
 
     @Override
     public String query(String key, DiskState state) {
+      costs.orElseThrow().runQuery();
       return state.of(key).get("state", PlainCodecs.TEXT).orElse("none");
     }
   }
@@ -110,7 +115,9 @@ final class WaitingCluster implements AutoCloseable {
         process -> {
           var application =
               RaftApplication.of(
-                  CODECS, StateStore.get(process.system()).recording(new Invoices()));
+                  CODECS,
+                  StateStore.get(process.system())
+                      .recording(new Invoices(Optional.of(at.costs()))));
           var started = process.node().start(application);
           callers.put(at, new Caller(process.process(), process.node().client(application)));
           return started;

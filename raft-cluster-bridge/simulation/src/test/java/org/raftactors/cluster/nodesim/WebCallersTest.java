@@ -180,7 +180,7 @@ class WebCallersTest {
     return WebReply.of(200, result);
   }
 
-  private static WebRequest post(String query, String body, String... headers) {
+  static WebRequest post(String query, String body, String... headers) {
     var all = new HashMap<String, String>();
     for (int i = 0; i < headers.length; i += 2) {
       all.put(headers[i], headers[i + 1]);

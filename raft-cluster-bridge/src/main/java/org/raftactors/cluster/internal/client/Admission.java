@@ -26,8 +26,14 @@ import org.raftactors.internal.support.memory.HeapShare;
  * partitions stop, each leaves as much free as it takes. With the defaults and one stopped
  * partition, another partition can still have 1,250 requests in flight, and the client never has
  * more than 12,500.
+ *
+ * <p>The {@link Reads} of a partition have a share of their own, so that slow reads leave room for
+ * its writes.
  */
 final class Admission {
+
+  /** Names the share of the reads of a partition. The partition itself names that of its writes. */
+  record Reads(PartitionId partition) {}
 
   /** Time for which a refusal, with its estimate of the pause, is used again. */
   private static final long ESTIMATE_FOR = Duration.ofMillis(1).toNanos();
@@ -52,7 +58,7 @@ final class Admission {
   private final Consumer<Rejection> log;
   private final DrainRate rate = new DrainRate();
   private final AtomicInteger requests = new AtomicInteger();
-  private final Map<PartitionId, Share> shares = new ConcurrentHashMap<>();
+  private final Map<Object, Share> shares = new ConcurrentHashMap<>();
   private volatile long bytes;
   private volatile @Nullable Refusal full;
   private volatile @Nullable Refusal backlog;
@@ -78,12 +84,12 @@ final class Admission {
   }
 
   /** Admits a request if there is room; one alone always has. To be followed by one release. */
-  boolean admit(PartitionId partition, int size) {
-    if (!hasRoom(partition, size)) {
+  boolean admit(Object holder, int size) {
+    if (!hasRoom(holder, size)) {
       return false;
     }
     synchronized (this) {
-      if (!hasRoom(partition, size)) {
+      if (!hasRoom(holder, size)) {
         return false;
       }
       if (requests.getAndIncrement() == 0) {
@@ -91,14 +97,14 @@ final class Admission {
       }
       bytes += charge(size);
       held.set(bytes);
-      Share share = shares.computeIfAbsent(partition, any -> new Share());
+      Share share = shares.computeIfAbsent(holder, any -> new Share());
       share.requests++;
       share.bytes += charge(size);
       return true;
     }
   }
 
-  boolean hasRoom(PartitionId partition, int size) {
+  boolean hasRoom(Object holder, int size) {
     int open = requests.get();
     if (open == 0 || (open < maxRequests && bytes + size <= maxBytes)) {
       return true;
@@ -108,7 +114,7 @@ final class Admission {
     if (open < maxRequests && bytes + size <= most) {
       return true;
     }
-    Share share = shares.getOrDefault(partition, NOTHING);
+    Share share = shares.getOrDefault(holder, NOTHING);
     return share.requests < maxRequests - open + reserve(maxRequests)
         && share.bytes + size - reserve(most) <= most - bytes;
   }
@@ -123,11 +129,11 @@ final class Admission {
   }
 
   /** Notes that an admitted request has its outcome. Returns the time, to save a reading. */
-  synchronized long release(PartitionId partition, int size) {
-    Share share = Objects.requireNonNull(shares.get(partition));
+  synchronized long release(Object holder, int size) {
+    Share share = Objects.requireNonNull(shares.get(holder));
     share.bytes -= charge(size);
     if (--share.requests == 0) {
-      shares.remove(partition);
+      shares.remove(holder);
     }
     bytes -= charge(size);
     held.set(bytes);
@@ -138,8 +144,8 @@ final class Admission {
   }
 
   /** The rejection of a request that found no room, with the pause that it suggests. */
-  Rejected<byte[]> refusal(PartitionId partition) {
-    Share share = shares.getOrDefault(partition, NOTHING);
+  Rejected<byte[]> refusal(Object holder) {
+    Share share = shares.getOrDefault(holder, NOTHING);
     boolean holdsMost = share.requests > maxRequests / 2 || share.bytes > maxBytes / 2;
     Refusal last = holdsMost ? backlog : full;
     long now = clock.getAsLong();

@@ -70,6 +70,8 @@ import org.raftactors.internal.support.util.KeySpace;
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {
 
+  private static final ReadResult<byte[]> CALLER_GONE = Rejections.NO_ANSWER.asReadResult();
+
   private final ActorSystem<?> system;
   private final ClientEnvironment environment;
   private final Tracing tracing;
@@ -487,7 +489,8 @@ public final class ClientEngine {
     int bytes = read.query.length();
     // The library's own queries continue after a stored key, which may be as long as a command.
     boolean isOwn = Packet.isQuery(read.query.bytes(), read.query.offset(), bytes);
-    Rejection refusal = admit(owner, bytes, isOwn ? null : RejectCause.QUERY_TOO_LARGE);
+    var share = new Admission.Reads(owner);
+    Rejection refusal = admit(owner, share, bytes, isOwn ? null : RejectCause.QUERY_TOO_LARGE);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
           decoded(owner, refusal.asReadResult(), AT_ONCE, decoder));
@@ -496,7 +499,7 @@ public final class ClientEngine {
     return start(
         read,
         ofAnswer(),
-        result -> decoded(owner, result, release(owner, bytes, result) - began, decoder));
+        result -> decoded(owner, result, release(owner, share, bytes, result) - began, decoder));
   }
 
   private <T> CompletionStage<T> start(
@@ -515,7 +518,10 @@ public final class ClientEngine {
     if (origin.closed) {
       reads.forEach(ClientEngine::abandon);
     }
-    return answer.thenApply(Function.identity()); // A caller's cancel must not skip the release.
+    // A caller's cancel ends the attempts, and must not skip the release.
+    CompletionStage<T> stage = answer.thenApply(Function.identity());
+    var unusedIfGone = stage.whenComplete((any, failure) -> read.answer.complete(CALLER_GONE));
+    return stage;
   }
 
   /** Tells whether a request is under way. A wait counts only while it reads. */
@@ -639,9 +645,14 @@ public final class ClientEngine {
    * @return null if it is admitted, and its rejection otherwise
    */
   private @Nullable Rejection admit(PartitionId owner, int bytes, @Nullable RejectCause tooLarge) {
+    return admit(owner, owner, bytes, tooLarge);
+  }
+
+  private @Nullable Rejection admit(
+      PartitionId owner, Object share, int bytes, @Nullable RejectCause tooLarge) {
     Rejection refusal = refusal(owner, bytes, tooLarge);
-    if (refusal == null && !admission.admit(owner, bytes)) {
-      return admission.refusal(owner);
+    if (refusal == null && !admission.admit(share, bytes)) {
+      return admission.refusal(share);
     }
     TestClock.noteChange(environment.testClock());
     return refusal;
@@ -677,7 +688,11 @@ public final class ClientEngine {
 
   /** Returns the time of the release. */
   private long release(PartitionId owner, int bytes, Object outcome) {
-    long now = admission.release(owner, bytes);
+    return release(owner, owner, bytes, outcome);
+  }
+
+  private long release(PartitionId owner, Object share, int bytes, Object outcome) {
+    long now = admission.release(share, bytes);
     if (outcome instanceof Rejection rejection) {
       log(owner, rejection);
     }

@@ -25,7 +25,7 @@ class AdmissionTest {
   private Admission admission =
       new Admission(1000, 1 << 20, HeapShare.of(1 << 20), () -> 0, logged::add);
 
-  private int fill(PartitionId partition, int size) {
+  private int fill(Object partition, int size) {
     int admitted = 0;
     while (admission.admit(partition, size)) {
       admitted++;
@@ -40,6 +40,12 @@ class AdmissionTest {
 
     assertThat(fill(HEALTHY, 1)).isEqualTo(125);
     assertThat(admission.refusal(HEALTHY).cause()).isEqualTo(RejectCause.CLIENT_FULL);
+  }
+
+  @Test
+  void slowReads_leaveRoomForTheWritesOfTheirPartition() {
+    assertThat(fill(new Admission.Reads(STOPPED), 1)).isEqualTo(1000);
+    assertThat(fill(STOPPED, 1)).isEqualTo(125);
   }
 
   @Test

@@ -403,6 +403,9 @@ class ClientEngineTest {
         (ProposalResult.Rejected<byte[]>) done(client.propose(KEYS, 0, bytes("y"), LONG));
     assertThat(second.reason()).isEqualTo(RejectReason.OVERLOADED);
     assertThat(second.retryAfter()).isPositive();
+    // Reads have a share of their own, and the first one takes the reserve.
+    var firstRead = client.read(map.partitions().at(0), bytes("x"), ReadLevel.LINEARIZABLE, LONG);
+    assertThat(firstRead.toCompletableFuture()).isNotDone();
     ReadResult.Rejected<byte[]> read =
         (ReadResult.Rejected<byte[]>)
             done(client.read(map.partitions().at(0), bytes("y"), ReadLevel.LINEARIZABLE, LONG));

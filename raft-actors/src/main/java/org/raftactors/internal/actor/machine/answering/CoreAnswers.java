@@ -47,10 +47,13 @@ public final class CoreAnswers {
 
   private final Duration soon;
   private final Duration afterElection;
+  private final long afterOverloadedRead;
 
   public CoreAnswers(PartitionSettings settings) {
     this.soon = Duration.ofNanos(settings.core().heartbeatInterval());
     this.afterElection = Duration.ofNanos(settings.core().electionTimeoutMin());
+    this.afterOverloadedRead =
+        Math.clamp(settings.core().maxQueueTime() / 2, 1_000_000, 1_000_000_000);
   }
 
   /** Wait before a retry that may need an election first. */
@@ -145,10 +148,15 @@ public final class CoreAnswers {
     return rejected(RejectCause.STATE_MACHINE_UNAVAILABLE, leader, soon);
   }
 
-  public void reject(Read read, Refusal refusal, @Nullable ReplicaId leader, long untilRoom) {
+  /** The answer to a read that has waited too long, or would. */
+  public ReadResult<?> overloaded() {
+    return refused(RejectCause.OVERLOADED, Duration.ofNanos(afterOverloadedRead));
+  }
+
+  public void reject(Read read, Refusal refusal, @Nullable ReplicaId leader) {
     // The core does not look at the size of a read, only at whether its token is too far ahead.
     RejectCause cause = refusal == Refusal.TOO_LARGE ? RejectCause.FOREIGN_TOKEN : causeOf(refusal);
-    reject(read, cause, leader, waitAfter(refusal, leader, untilRoom));
+    reject(read, cause, leader, waitAfter(refusal, leader, afterOverloadedRead));
   }
 
   public static ProposalResult.Rejected<byte[]> rejected(

@@ -2,7 +2,6 @@ package org.raftactors.internal.actor.machine.answering;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,6 @@ import org.raftactors.RejectCause;
 import org.raftactors.internal.commands.apply.ExactlyOnceProgress;
 import org.raftactors.internal.commands.recording.RunningCommand;
 import org.raftactors.internal.core.ApplyBatch;
-import org.raftactors.internal.core.DrainRate;
 import org.raftactors.internal.core.RaftCore;
 import org.raftactors.internal.core.Uncertainty;
 
@@ -23,26 +21,17 @@ import org.raftactors.internal.core.Uncertainty;
  */
 public final class UnansweredRequests {
 
-  /**
-   * The place of a read in the order of the handing over. The host empties it, because the reply
-   * address of a local caller keeps the answer, and the shell may get no further message for long.
-   */
-  private static final class Place {
-    @Nullable Read read;
-    @Nullable Place next;
-  }
-
   /** Progress of the host. Written by the host, until the shell ends it. */
   public static final class Progress {
     private static final long ENDED = Long.MAX_VALUE;
 
     private final AtomicLong answeredIndex = new AtomicLong(-1);
-    private final AtomicLong servedReads = new AtomicLong();
+    private final ReadQueue reads = new ReadQueue();
     private final AtomicLong returnedCalls = new AtomicLong();
     private final AtomicBoolean inOtherCall = new AtomicBoolean();
     private volatile ExactlyOnceProgress hosted = ExactlyOnceProgress.NONE;
     private volatile long scheduledMillis = Long.MAX_VALUE;
-    private Place lastServed = new Place();
+
     private volatile @Nullable RunningCommand running;
 
     /** The recorded command that the host is running, or null. */
@@ -93,13 +82,12 @@ public final class UnansweredRequests {
 
     /** The same for the next read. */
     boolean mayAnswerRead() {
-      long before = servedReads.getPlain();
-      if (before == ENDED || !servedReads.compareAndSet(before, before + 1)) {
-        return false;
-      }
-      lastServed = Objects.requireNonNullElse(lastServed.next, lastServed);
-      lastServed.read = null;
-      return true;
+      returned();
+      return reads.takeOldest();
+    }
+
+    public ReadQueue reads() {
+      return reads;
     }
 
     /** The state machine has returned from one more call. */
@@ -115,17 +103,13 @@ public final class UnansweredRequests {
 
     /** Grows with each call, answer and read. */
     private long moves() {
-      return returnedCalls.getAcquire() + answeredIndex.getAcquire() + servedReads.getAcquire();
+      return returnedCalls.getAcquire() + answeredIndex.getAcquire();
     }
   }
 
   private final Progress progress = new Progress();
   private final ArrayDeque<ApplyBatch> batches = new ArrayDeque<>();
-  private final ArrayDeque<Place> reads = new ArrayDeque<>();
-  private final DrainRate readRate = new DrainRate();
-  private Place lastAdded = progress.lastServed;
-  private long removedReads;
-  private long measuredReads;
+
   private long seenMoves;
 
   public Progress progress() {
@@ -145,62 +129,19 @@ public final class UnansweredRequests {
     batches.add(batch);
   }
 
-  public void add(Read read) {
-    Place place = new Place();
-    place.read = read;
-    lastAdded.next = place; // The message that hands the read over publishes this to the host.
-    lastAdded = place;
-    reads.add(place);
-  }
-
-  /** Number of reads that the host has not answered. */
-  public int openReads() {
-    forgetServedReads(progress.servedReads.getAcquire());
-    return reads.size();
-  }
-
-  /** Measures the rate of answers when a read arrives; {@code inCore} others wait in the core. */
-  public void readArrives(int inCore, long now) {
-    if (openReads() + inCore == 0) {
-      readRate.filled(now); // the time of the last answer is unknown
-    } else if (removedReads > measuredReads) {
-      readRate.drained(removedReads - measuredReads, now);
-    }
-    measuredReads = removedReads;
-  }
-
-  /** The pause that a read refused as overloaded suggests, in nanoseconds. */
-  public long readRetryAfter(int inCore, long now) {
-    return readRate.retryAfter((long) reads.size() + inCore, now);
-  }
-
   /** Forgets the batches that the host has finished. */
   public void applied(long index) {
     while (!batches.isEmpty() && batches.peek().lastIndex() <= index) {
       batches.remove();
-    }
-    forgetServedReads(progress.servedReads.getAcquire());
-  }
-
-  private void forgetServedReads(long served) {
-    while (removedReads < served) {
-      reads.remove();
-      removedReads++;
     }
   }
 
   /** Answers everything that the host has not, which answers nothing from then on. */
   public void abandon(Duration retryAfter) {
     abandonEntries(progress.answeredIndex.getAndSet(Progress.ENDED));
-    long served = progress.servedReads.getAndSet(Progress.ENDED);
-    if (served != Progress.ENDED) {
-      forgetServedReads(served);
+    for (Read read : progress.reads.end()) {
+      CoreAnswers.reject(read, RejectCause.REPLICA_STOPPED, null, retryAfter);
     }
-    for (Place place : reads) {
-      CoreAnswers.reject(
-          Objects.requireNonNull(place.read), RejectCause.REPLICA_STOPPED, null, retryAfter);
-    }
-    reads.clear();
   }
 
   /** Answers all proposers that the host has not. Only after it has ceased to apply. */

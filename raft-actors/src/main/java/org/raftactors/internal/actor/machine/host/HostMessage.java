@@ -3,7 +3,7 @@ package org.raftactors.internal.actor.machine.host;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
-import org.raftactors.Read;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.reshape.SourceStaged;
@@ -44,9 +44,14 @@ public sealed interface HostMessage {
   /**
    * Answer from what is applied.
    *
-   * @param read the read
+   * @param place of the read
    */
-  record Query(Read read) implements HostMessage {}
+  record Query(ReadQueue.Place place) implements HostMessage {}
+
+  /** From {@link HostReads}: the messages that have waited for a slice of queries are handled. */
+  enum TurnOfReads implements HostMessage {
+    INSTANCE
+  }
 
   /**
    * From now on, tell that a snapshot is due.

@@ -91,6 +91,11 @@ final class HostTasks {
     waiting.addFirst(message);
   }
 
+  /** Has a message handled after all that wait. */
+  void last(HostMessage message) {
+    actor.getSelf().tell(message);
+  }
+
   /** Goes on in the host when work has ended, also during a pause. A failure ends the replica. */
   <T> void when(CompletionStage<T> work, Consumer<T> next) {
     actor.pipeToSelf(

@@ -30,6 +30,7 @@ import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.actor.machine.answering.HostAnswers;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.answering.WaitingCommand;
 import org.raftactors.internal.actor.machine.applying.BatchBudget;
@@ -108,12 +109,14 @@ public final class StateMachineHost<C, Q, R> {
    * @param ledTerm the term in which the replica leads, and -1 while it does not
    * @param sized told the size of the state, null while that is unknown
    * @param stored told the bytes that the state machine's own storage takes
+   * @param readRejected told of each read that has waited too long
    * @param replay knows what the replica had written before this start
    */
   public record Surroundings(
       LongSupplier ledTerm,
       Consumer<@Nullable StateSize> sized,
       LongConsumer stored,
+      Runnable readRejected,
       ReplayCheck replay) {
 
     BooleanSupplier leads() {
@@ -138,6 +141,7 @@ public final class StateMachineHost<C, Q, R> {
   private final Checkpoints checkpoints;
   private final HostViews views;
   private final HostTasks tasks;
+  private final HostReads reads;
   private final Reshaper<C, Q, R> reshaper;
   private final BackgroundDuties duties;
   private final Surroundings replica;
@@ -194,6 +198,14 @@ public final class StateMachineHost<C, Q, R> {
     this.checkpoints = new Checkpoints(start);
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
+    this.reads =
+        new HostReads(
+            progress.reads(),
+            tasks,
+            blueprint.environment().clock(),
+            replica.leads(),
+            this::onQuery,
+            this::onLateQuery);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.facts = new MachineFacts(blueprint, replica.stored());
     var state =
@@ -262,10 +274,14 @@ public final class StateMachineHost<C, Q, R> {
   private void handle(HostMessage message) {
     if (message instanceof HostMessage.Apply apply) {
       onApply(apply.batch());
+      reads.wrote(false);
     } else if (message instanceof HostMessage.Evaluate evaluate) {
       shell.tell(new ShellMessage.Evaluated(evaluate.round(), evaluate(evaluate.round())));
+      reads.wrote(true);
     } else if (message instanceof HostMessage.Query query) {
-      onQuery(query.read());
+      reads.add(query.place());
+    } else if (message instanceof HostMessage.TurnOfReads) {
+      reads.takeTurn();
     } else if (message instanceof HostMessage.Attach attach) {
       source.attach(attach.taker(), attach.policy());
     } else if (message instanceof HostMessage.TakeView take) {
@@ -595,12 +611,19 @@ public final class StateMachineHost<C, Q, R> {
     }
   }
 
-  private void onQuery(Read read) {
+  private void onLateQuery(ReadQueue.Place place) {
+    replica.readRejected().run();
+    answers.tellReader(place.read(), new CoreAnswers(blueprint.settings()).overloaded());
+  }
+
+  private void onQuery(ReadQueue.Place place) {
+    Read read = place.read();
     StateMachine<C, Q, R> machine = stateMachine;
     if (machine == null || (isUnchecked() && !blocked)) {
       answers.tellReader(read, CoreAnswers.refused(RejectCause.RESTORING, Duration.ofSeconds(1)));
-    } else if (blocked && (isUnchecked() || !(read.level() instanceof ReadLevel.Stale))) {
-      // It may have to see what is not applied.
+    } else if (position.index() < place.readIndex()
+        || (blocked && (isUnchecked() || !(read.level() instanceof ReadLevel.Stale)))) {
+      // It may have to see what is not applied, also if a block has ended while it waited.
       answers.tellReader(
           read, CoreAnswers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
     } else if (WatchRequest.isIn(read.query())) {

@@ -44,28 +44,9 @@ class UnansweredRequestsTest {
     return inbox;
   }
 
-  private Read read() {
-    return new Read(Payload.EMPTY, ReadLevel.LINEARIZABLE, false, inbox().getRef());
-  }
-
-  @Test
-  void readRetryAfter_isTheTimeForHalfOfTheQueue_withoutIdleTime() {
-    long milli = 1_000_000;
-    long start = 60_000 * milli;
-    for (int i = 0; i < 12; i++) {
-      unanswered.readArrives(0, start);
-      unanswered.add(read());
-    }
-    unanswered.progress().mayAnswerRead();
-    unanswered.progress().mayAnswerRead();
-    long now = start + 6 * milli;
-    unanswered.readArrives(0, now);
-    assertThat(unanswered.readRetryAfter(0, now)).isEqualTo(15 * milli);
-    assertThat(unanswered.readRetryAfter(10, now)).isEqualTo(30 * milli);
-
-    now += 800 * milli;
-    unanswered.readArrives(0, now);
-    assertThat(unanswered.readRetryAfter(0, now)).as("standing still").isEqualTo(400 * milli);
+  private void addRead() {
+    Read read = new Read(Payload.EMPTY, ReadLevel.LINEARIZABLE, false, inbox().getRef());
+    unanswered.progress().reads().add(new ReadQueue.Place(read, 1, 0), 0, 0);
   }
 
   @Test
@@ -111,10 +92,10 @@ class UnansweredRequestsTest {
   @Test
   void unservedReads_areRejected() {
     for (int i = 0; i < 3; i++) {
-      unanswered.add(read());
+      addRead();
     }
     unanswered.progress().mayAnswerRead();
-    unanswered.add(read());
+    addRead();
     unanswered.progress().mayAnswerRead();
 
     unanswered.abandon(Duration.ofSeconds(1));
@@ -131,7 +112,7 @@ class UnansweredRequestsTest {
   @Test
   void host_doesNotAnswerAgain_afterTheShell() {
     unanswered.add(batch(1, 2));
-    unanswered.add(read());
+    addRead();
     UnansweredRequests.Progress host = unanswered.progress();
     assertThat(host.mayAnswer(1)).isTrue();
 

@@ -34,6 +34,7 @@ import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.Tenancies;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
@@ -174,7 +175,8 @@ class HostReplayTest {
                     blueprint, new Tenancies().request(kit.system(), blueprint), log),
                 new UnansweredRequests().progress(),
                 shell.ref(),
-                new StateMachineHost.Surroundings(() -> 1, size -> {}, stored -> {}, replay)));
+                new StateMachineHost.Surroundings(
+                    () -> 1, size -> {}, stored -> {}, () -> {}, replay)));
   }
 
   private void apply(long index, byte[] command) {
@@ -186,7 +188,10 @@ class HostReplayTest {
     TestProbe<ReadResult<String>> reader = kit.createTestProbe();
     host.tell(
         new HostMessage.Query(
-            Read.of(PlainCodecs.TEXT, "all", ReadLevel.stale(CEILING), reader.ref())));
+            new ReadQueue.Place(
+                Read.of(PlainCodecs.TEXT, "all", ReadLevel.stale(CEILING), reader.ref()),
+                Long.MAX_VALUE,
+                0)));
     return reader.receiveMessage(CEILING) instanceof ReadResult.Answered;
   }
 

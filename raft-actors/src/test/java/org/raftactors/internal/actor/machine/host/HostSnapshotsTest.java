@@ -49,6 +49,7 @@ import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.actor.machine.Tenancies;
 import org.raftactors.internal.actor.machine.Tenancy;
+import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.ReplayCheck;
@@ -154,7 +155,11 @@ class HostSnapshotsTest {
                 unanswered.progress(),
                 shell.ref(),
                 new StateMachineHost.Surroundings(
-                    () -> -1, size -> {}, stored -> {}, new ReplayCheck(WriteMark.NONE))));
+                    () -> -1,
+                    size -> {},
+                    stored -> {},
+                    () -> {},
+                    new ReplayCheck(WriteMark.NONE))));
     if (policy != null) {
       host.tell(new HostMessage.Attach(taker.ref(), policy));
     }
@@ -205,7 +210,10 @@ class HostSnapshotsTest {
     TestProbe<ReadResult<String>> probe = kit.createTestProbe();
     host.tell(
         new HostMessage.Query(
-            Read.of(PlainCodecs.TEXT, "all", ReadLevel.LINEARIZABLE, probe.ref())));
+            new ReadQueue.Place(
+                Read.of(PlainCodecs.TEXT, "all", ReadLevel.LINEARIZABLE, probe.ref()),
+                Long.MAX_VALUE,
+                0)));
     ReadResult<String> result = probe.receiveMessage(CEILING);
     return result instanceof ReadResult.Answered<String> answered
         ? answered.result()

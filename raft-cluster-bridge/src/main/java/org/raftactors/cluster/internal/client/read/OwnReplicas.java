@@ -26,11 +26,8 @@ public final class OwnReplicas {
 
   private final ClientEnvironment environment;
 
-  /** After a slow answer or a rejection, a known leader is preferred. */
+  /** After a slow or overdue answer or a rejection, a known leader is preferred. */
   private final Map<PartitionId, Long> slowUntil = new ConcurrentHashMap<>();
-
-  /** After an overdue attempt, none is brief. Otherwise slow queries would always run twice. */
-  private final Map<PartitionId, Long> overdueUntil = new ConcurrentHashMap<>();
 
   public OwnReplicas(ClientEnvironment environment) {
     this.environment = environment;
@@ -46,9 +43,7 @@ public final class OwnReplicas {
     boolean prefersLeader =
         leader.isPresent()
             && (leader.get().equals(own) || now < slowUntil.getOrDefault(partition.id(), 0L));
-    boolean isFit =
-        environment.standIns().nearestCurrent(partition).equals(own)
-            && now >= overdueUntil.getOrDefault(partition.id(), 0L);
+    boolean isFit = environment.standIns().nearestCurrent(partition).equals(own);
     return isFit && !prefersLeader ? own : null;
   }
 
@@ -61,12 +56,11 @@ public final class OwnReplicas {
   }
 
   void overdue(PartitionId partition) {
-    overdueUntil.put(partition, environment.now() + MEMORY);
+    slowUntil.put(partition, environment.now() + MEMORY);
   }
 
   /** Forgets the partitions that are gone. */
   public void follow(ClusterMap map) {
     slowUntil.keySet().removeIf(partition -> map.partition(partition) == null);
-    overdueUntil.keySet().removeIf(partition -> map.partition(partition) == null);
   }
 }

@@ -36,6 +36,7 @@ import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.network.clientlink.ClientLink;
 import org.raftactors.internal.network.clientlink.LeaderNews.Elected;
 import org.raftactors.internal.support.requests.LocalReader;
+import org.raftactors.internal.support.requests.ReadInquiry;
 import org.raftactors.internal.support.util.KeySpace;
 
 /**
@@ -64,6 +65,7 @@ public final class PendingRead extends Addressed {
   private final Client client;
   private final ClientEnvironment environment;
   private final ReadLevel level;
+  private final long began;
   private final long deadline;
 
   /** The partition that the caller named, as its node listed it; null for a read by key. */
@@ -98,7 +100,8 @@ public final class PendingRead extends Addressed {
     this.environment = client.environment();
     this.query = Payload.of(query);
     this.level = level;
-    this.deadline = environment.now() + within.toNanos();
+    this.began = environment.now();
+    this.deadline = began + within.toNanos();
   }
 
   /** Begins a plan unless the present one fits the map. Returns the completion, if there is one. */
@@ -125,6 +128,7 @@ public final class PendingRead extends Addressed {
             firstOf(to),
             replica -> environment.standIns().rank(to.id(), replica),
             pauses,
+            began,
             deadline);
     stopListening();
     course = new Course(Owner.of(to, map), to.replicas(), plan);
@@ -222,7 +226,7 @@ public final class PendingRead extends Addressed {
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Ask ask) {
-      ask(on, ask.replica(), ask.timeout());
+      ask(on, ask.replica(), ask.timeout(), on.plan().queueTime(ask));
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Pause pause) {
@@ -242,7 +246,7 @@ public final class PendingRead extends Addressed {
     return rejection;
   }
 
-  private void ask(Course on, ReplicaId to, long patience) {
+  private void ask(Course on, ReplicaId to, long patience, long queueTime) {
     Owner owner = on.owner();
     ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
     if (replica == null) {
@@ -262,7 +266,7 @@ public final class PendingRead extends Addressed {
       }
     }
     attempts.add(attempt);
-    attempt.start(new Asked(on, to, replica));
+    attempt.start(new Asked(on, to, replica, queueTime));
   }
 
   /** The side of this read in one attempt. */
@@ -270,30 +274,39 @@ public final class PendingRead extends Addressed {
     private final Course on;
     private final ReplicaId to;
     private final ActorRef<RaftPartition.Command> replica;
+    private final long queueTime;
     private final long askedAt = environment.now();
 
-    Asked(Course on, ReplicaId to, ActorRef<RaftPartition.Command> replica) {
+    Asked(Course on, ReplicaId to, ActorRef<RaftPartition.Command> replica, long queueTime) {
       this.on = on;
       this.to = to;
       this.replica = replica;
+      this.queueTime = queueTime;
     }
 
     @Override
-    public RaftPartition.Command message(ActorRef<Object> replyTo) {
+    public Read message(ActorRef<Object> replyTo) {
       long fence = on.owner().fence();
       Codec<?> local = replica.path().address().hasLocalScope() ? results : null;
-      return new Read(
-          query, level, true, local == null ? replyTo : LocalReader.of(replyTo, local), fence);
+      ActorRef<?> reader = local == null ? replyTo : LocalReader.of(replyTo, local);
+      Duration left = Duration.ofNanos(Math.max(0, deadline - environment.now()));
+      return new Read(query, level, true, reader, fence, left, Duration.ofNanos(queueTime));
+    }
+
+    @Override
+    public Read inquiry(ActorRef<Object> replyTo) {
+      return ReadInquiry.about(query, replyTo);
     }
 
     @Override
     public void send(RaftPartition.Command message) {
+      int bytes = ((Read) message).query().length();
       ClientLink.Way link =
-          query.length() < ClientLink.PENDING_BYTES
+          bytes < ClientLink.PENDING_BYTES
               ? environment.linkTo(on.owner().id(), to, replica)
               : null;
       if (link == null || !link.offer(replica, message)) {
-        replica.tell(environment.large().fit(replica, message, query.length()));
+        replica.tell(environment.large().fit(replica, message, bytes));
       }
     }
 

@@ -11,18 +11,24 @@ import org.raftactors.ReadResult;
 import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
 import org.raftactors.cluster.internal.client.routing.Inbox;
+import org.raftactors.internal.support.requests.ReadInquiry;
 
 /**
  * One question of a read to one replica. It becomes <b>overdue</b> when the read should ask another
  * replica, but its answer is still passed on. If the read ends first, the attempt goes on counting
  * for its {@link ReadLink}, which has yet to carry the answer. After {@link #start}, only tasks of
  * the inbox change it, except that any thread may {@link #abandon} it.
+ *
+ * <p>Shortly before it would become overdue, the attempt sends a {@link ReadInquiry}. It gets more
+ * time if the replica is running its query, because another replica would only do that work again.
  */
 final class ReadAttempt {
 
   /** The read. The results of its methods are completions, to be run without a lock. */
   interface Reader {
     RaftPartition.Command message(ActorRef<Object> replyTo);
+
+    RaftPartition.Command inquiry(ActorRef<Object> replyTo);
 
     void send(RaftPartition.Command message);
 
@@ -37,6 +43,9 @@ final class ReadAttempt {
 
   /** The same while many attempts of a link are unanswered. */
   private static final int LISTENS_IN_A_CROWD = 8;
+
+  /** The part of its time that an attempt leaves for the answer to its inquiry. */
+  private static final int PART_FOR_INQUIRY = 4;
 
   private final ClientEnvironment environment;
   private final ActorRef<RaftPartition.Command> replica;
@@ -53,6 +62,12 @@ final class ReadAttempt {
   private volatile boolean isSent;
   private volatile boolean isOver;
   private boolean isOverdue;
+  private boolean hasInquired;
+
+  /** The time between two inquiries, which grows while the query runs. */
+  private long period;
+
+  private long patientUntil;
 
   ReadAttempt(
       PendingRead.Client client,
@@ -66,6 +81,8 @@ final class ReadAttempt {
     this.replica = replica;
     this.queryBytes = queryBytes;
     this.patience = patience;
+    this.period = patience;
+    this.patientUntil = environment.now() + patience;
     this.deadline = deadline;
     this.turn = new ReadLink.Turn(replica, deadline, this::send);
   }
@@ -73,7 +90,7 @@ final class ReadAttempt {
   void start(Reader of) {
     reader = of;
     boolean maySend = link == null || link.enter(turn, environment.now());
-    timer = environment.schedule(patience, this::ring);
+    timer = environment.schedule(patience - patience / PART_FOR_INQUIRY, this::ring);
     if (maySend) {
       send();
     }
@@ -145,15 +162,50 @@ final class ReadAttempt {
     }
     long now = environment.now();
     long unit = environment.settings().readAttemptTimeout().toNanos();
-    long dueAt = link == null ? now : link.overdueAt(turn, Math.max(patience, unit), now);
+    long dueAt =
+        link == null
+            ? patientUntil
+            : Math.max(patientUntil, link.overdueAt(turn, Math.max(patience, unit), now));
+    long lead = period / PART_FOR_INQUIRY;
+    Reader of = reader;
+    if (of != null && isSent && !hasInquired && dueAt - now <= lead && dueAt < deadline) {
+      inquire(of);
+      patientUntil = Math.max(patientUntil, now + lead / 2); // The timer may have been late.
+      dueAt = Math.max(dueAt, patientUntil);
+    }
     if (dueAt <= now) {
       leave();
       return overdue();
     }
-    long next = Math.min(dueAt, now + unit);
+    long next = Math.min(dueAt - now > lead ? dueAt - lead : dueAt, now + unit);
     timer =
         environment.schedule((now < deadline ? Math.min(next, deadline) : next) - now, this::ring);
     return now < deadline ? ReadAttempt::nothing : overdue();
+  }
+
+  private void inquire(Reader of) {
+    hasInquired = true;
+    // As in send, the way must not keep the read.
+    AtomicReference<@Nullable Reader> once = new AtomicReference<>(of);
+    DirectAsk.<RaftPartition.Command, Object>ask(
+        replica,
+        message -> Objects.requireNonNull(once.getAndSet(null)).send(message),
+        of::inquiry,
+        environment.settings().readAttemptTimeout(),
+        environment,
+        reply -> {
+          if (ReadInquiry.saysRunning(reply)) {
+            environment.inbox().put(this::runs);
+          }
+        },
+        ReadAttempt::nothing);
+  }
+
+  private Runnable runs() {
+    hasInquired = false;
+    period = Math.min(2 * period, environment.settings().readAttemptTimeout().toNanos());
+    patientUntil = environment.now() + period;
+    return ReadAttempt::nothing;
   }
 
   private Runnable overdue() {

@@ -8,6 +8,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadResult.Rejected;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.cluster.internal.client.routing.Rejections;
 import org.raftactors.cluster.internal.client.routing.Retries;
@@ -27,6 +28,11 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>The next replica is the best-ranked replica that has not failed the read in this round. So a
  * replica that is known to be silent costs no time while another replica can serve, and it is still
  * asked if the others cannot.
+ *
+ * <p>An attempt may wait behind other queries for half of its time. So when the next replica is
+ * asked, the query has either begun or never will. Once a read was rejected as overloaded, it may
+ * wait only briefly, and so takes only time that new reads leave over. It ends when half of its own
+ * time has passed, because a slow query that began later would finish after the deadline.
  */
 final class ReadPlan {
 
@@ -66,6 +72,7 @@ final class ReadPlan {
   private final List<MappedReplica> replicas;
   private final ToIntFunction<MappedReplica> rank;
   private final long deadline;
+  private final long halfTime;
 
   /** The positions in {@link #replicas} that have failed in this round; null before any has. */
   private @Nullable BitSet failed;
@@ -79,6 +86,7 @@ final class ReadPlan {
   private int losses;
   private long roundBegan;
   private int skips;
+  private boolean metOverload;
   private Rejected<byte[]> last = NO_ANSWER;
 
   /**
@@ -87,6 +95,7 @@ final class ReadPlan {
    * @param replicas those of the partition
    * @param first the replica to begin with
    * @param rank of a replica at the time of a retry; lower ranks are asked earlier
+   * @param began when the read was made
    * @param deadline monotonic nanoseconds
    */
   ReadPlan(
@@ -95,6 +104,7 @@ final class ReadPlan {
       ReplicaId first,
       ToIntFunction<MappedReplica> rank,
       RetryPauses pauses,
+      long began,
       long deadline) {
     this.attemptTimeout = settings.readAttemptTimeout().toNanos();
     this.pauses = pauses;
@@ -102,6 +112,7 @@ final class ReadPlan {
     this.target = first;
     this.rank = rank;
     this.deadline = deadline;
+    this.halfTime = began + (deadline - began) / 2;
   }
 
   /** The next attempt: at the start, and after a pause. */
@@ -125,6 +136,11 @@ final class ReadPlan {
         : step;
   }
 
+  /** Returns how long an attempt may wait behind other queries, in nanoseconds. */
+  long queueTime(Step.Ask ask) {
+    return Math.min(ask.timeout(), attemptTimeout / (metOverload ? BRIEF_DIVISOR : 1)) / 2;
+  }
+
   /** A new leader serves, and is asked at once. */
   Step elected(ReplicaId leader, long now) {
     target = leader;
@@ -137,6 +153,8 @@ final class ReadPlan {
     last = Retries.toReport(last, rejection);
     if (!Retries.isWorthwhile(rejection)) {
       return new Step.Finish(rejection);
+    } else if (rejection.cause().equals(RejectCause.OVERLOADED)) {
+      return overloaded(now);
     }
     Duration wait = pauses.after(rejection);
     boolean skipsWait =
@@ -156,6 +174,18 @@ final class ReadPlan {
       target = next();
     }
     return pause(skipsWait ? 0 : pauses.next(wait), now);
+  }
+
+  /** The pause is random, or else the reads of a burst would return together, and be rejected. */
+  private Step overloaded(long now) {
+    boolean wasBrief = postponed != null;
+    target = next();
+    if (wasBrief) {
+      return proceed(now);
+    }
+    metOverload = true;
+    long nanos = pauses.next(Duration.ZERO);
+    return now + nanos > halfTime ? new Step.Finish(last) : pause(nanos, now);
   }
 
   /**

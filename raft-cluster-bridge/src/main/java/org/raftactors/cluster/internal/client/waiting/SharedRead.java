@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 
 /**
@@ -16,7 +18,9 @@ final class SharedRead {
   final Question question;
 
   PartitionWaits partition;
-  boolean isReading;
+
+  /** The read under way, or null. Completing it ends its attempts. */
+  @Nullable CompletableFuture<ReadResult<byte[]>> underWay;
 
   /** The deadline of the newest waiter, in monotonic nanoseconds. */
   long endsAt;
@@ -78,7 +82,7 @@ final class SharedRead {
     others.addAll(newcomers);
     newcomers.clear();
     isOutdated = false;
-    isReading = true;
+
     return readers;
   }
 

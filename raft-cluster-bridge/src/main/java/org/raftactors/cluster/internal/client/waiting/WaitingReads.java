@@ -253,6 +253,9 @@ public final class WaitingReads {
         shared.remove(question);
         endPause(read);
         leave(read);
+        if (read.underWay != null) {
+          read.underWay.complete(Rejections.NO_ANSWER.asReadResult());
+        }
       }
     }
   }
@@ -297,7 +300,7 @@ public final class WaitingReads {
 
   /** Gives a read its next step: a turn if it needs one, or else a pause if it must poll. */
   private void proceed(SharedRead read) {
-    if (read.isReading || read.isEmpty()) {
+    if (read.underWay != null || read.isEmpty()) {
       return;
     }
     if (read.needsRead()) {
@@ -342,10 +345,10 @@ public final class WaitingReads {
       partition.reading++;
       reading++;
       List<Waiter<?>> readers = read.beginRead();
+      read.underWay = reader.read(read.question).toCompletableFuture();
       var unused =
-          reader
-              .read(read.question)
-              .thenAccept(result -> inbox.put(() -> () -> tell(partition, read, readers, result)));
+          read.underWay.thenAccept(
+              result -> inbox.put(() -> () -> tell(partition, read, readers, result)));
     }
   }
 
@@ -363,7 +366,7 @@ public final class WaitingReads {
   private void ended(PartitionWaits turn, SharedRead read, @Nullable RejectCause trouble) {
     turn.reading--;
     reading--;
-    read.isReading = false;
+    read.underWay = null;
     read.trouble = trouble;
     if (trouble != null && !read.isEmpty()) {
       pause(read);

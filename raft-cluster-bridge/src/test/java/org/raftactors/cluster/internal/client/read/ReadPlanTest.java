@@ -35,6 +35,7 @@ class ReadPlanTest {
           this::rank,
           new RetryPauses(
               ProposalPipelineTest.settings(), new SplittableRandom(3), this::isReshaping),
+          0,
           5 * SECOND);
 
   private final Set<ReplicaId> unwell = new HashSet<>();
@@ -133,9 +134,34 @@ class ReadPlanTest {
   }
 
   @Test
-  void overloadedReplica_isAskedAgain_afterTheNamedTime() {
+  void overload_leadsToTheNextReplicaAndShortQueueTimes_untilHalfOfTheTimeHasPassed() {
+    Rejected<byte[]> overloaded = Rejected.of(RejectCause.OVERLOADED, Duration.ofMillis(250));
+    assertThat(plan.queueTime((ReadPlan.Step.Ask) plan.proceed(0))).isEqualTo(SECOND / 2);
+
+    assertThat(plan.rejected(overloaded, 0)).isInstanceOf(ReadPlan.Step.Pause.class);
+    ReadPlan.Step again = plan.proceed(SECOND);
+
+    assertThat(asked(again)).isEqualTo(TWO);
+    assertThat(plan.queueTime((ReadPlan.Step.Ask) again)).isEqualTo(SECOND / 40);
+    assertThat(plan.rejected(overloaded, 5 * SECOND / 2))
+        .isEqualTo(new ReadPlan.Step.Finish(overloaded));
+  }
+
+  @Test
+  void busyReplicaThatIsTriedBriefly_doesNotShortenTheNextQueueTime() {
+    assertThat(plan.queueTime((ReadPlan.Step.Ask) plan.tryBriefly(THREE, 0)))
+        .isEqualTo(SECOND / 40);
+
+    ReadPlan.Step next = plan.rejected(Rejected.of(RejectCause.OVERLOADED, Duration.ZERO), 0);
+
+    assertThat(asked(next)).isEqualTo(ONE);
+    assertThat(plan.queueTime((ReadPlan.Step.Ask) next)).isEqualTo(SECOND / 2);
+  }
+
+  @Test
+  void replicaWithoutRoomForTheAnswer_isAskedAgain_afterTheNamedTime() {
     Rejected<byte[]> overloaded =
-        new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ofSeconds(2));
+        Rejected.of(RejectCause.LARGE_ANSWERS_BUSY, Duration.ofSeconds(2));
     assertThat(plan.rejected(overloaded, 0)).isEqualTo(new ReadPlan.Step.Pause(2 * SECOND));
     assertThat(asked(plan.proceed(2 * SECOND))).isEqualTo(ONE);
   }
@@ -165,7 +191,7 @@ class ReadPlanTest {
   @Test
   void overload_countsDuringASplitToo() {
     reshaping = true;
-    overloadedReplica_isAskedAgain_afterTheNamedTime();
+    replicaWithoutRoomForTheAnswer_isAskedAgain_afterTheNamedTime();
   }
 
   @Test
