@@ -131,6 +131,25 @@ public final class RejectCause {
           "The key is suspended, because one of its commands has run for too long. The command had"
               + " no effect, and can be retried once the key is resumed.");
 
+  /** A restore or a recovery has lost a message of the command's key, or its sending command. */
+  public static final RejectCause MESSAGES_DIFFER =
+      lasting(
+          "messages-differ",
+          RejectReason.TOO_LARGE,
+          "A restore or a recovery has lost a message of this key, or the command that sent it. The"
+              + " command had no effect. The key takes no write until an operator has listed its"
+              + " pairs with 'raft-admin stalled-pairs', and repaired them with 'raft-admin"
+              + " redeliver'.");
+
+  /** The leader does not know yet which keys have lost messages in a restore or a recovery. */
+  public static final RejectCause MESSAGES_UNAUDITED =
+      passing(
+          "messages-unaudited",
+          RejectReason.UNAVAILABLE,
+          "The partitions of this cluster were restored or recovered from different moments, and"
+              + " its messages are still being audited. That needs an answer from every partition"
+              + " of the application; see 'raft-admin explain'.");
+
   /** The command would send a message of more than 64 KiB. */
   public static final RejectCause MESSAGE_TOO_LARGE =
       lasting(

@@ -407,7 +407,10 @@ final class NodeLifecycle {
   private CompletionStage<String> run(RocksDbStore opened, NodeApplications applications) {
     MapChanges made = newChanges();
     changes = made;
-    ArchiveAgent.start(new Surroundings(system, archive, state, addresses, made, backups::fetcher));
+    backups.cutBy(
+        ArchiveAgent.start(
+            new Surroundings(
+                system, archive, state, addresses, made, backups.own(), backups::fetcher)));
     NodeSetup setup =
         new NodeSetup(
             settings,

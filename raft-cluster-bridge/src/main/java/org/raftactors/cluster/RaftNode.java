@@ -472,9 +472,10 @@ public final class RaftNode implements Extension {
 
   /**
    * A backup of the whole cluster: a snapshot of each partition, which includes everything that was
-   * acknowledged before the reading of the stream began. Partitions are not stopped for it, and
-   * each is as of a moment of its own. The replicas of this node take the snapshots; where it has
-   * none, another node lends one, which needs room on the disk of this one meanwhile.
+   * acknowledged before the reading of the stream began. It shows all partitions as of one instant,
+   * for which the nodes hold back their acknowledgements for one round trip. The replicas of this
+   * node take the snapshots; where it has none, another node lends one, which needs room on the
+   * disk of this one meanwhile.
    *
    * <p>The backup is made while the stream is read; no more than a buffer of it is in memory. Write
    * it to a file with {@link org.raftactors.internal.commands.backup.BackupFile#write}, here or at
@@ -485,15 +486,14 @@ public final class RaftNode implements Extension {
    * own persistent actors that use the node's store. To save those, copy the directory of a stopped
    * node.
    *
-   * <p>A backup does not delay splits or merges, and contains every key exactly once. It waits
-   * while a partition is sealed for a merge, and leaves out a named partition that is created
-   * meanwhile. It fails if the cluster reaches format level 5 meanwhile, and at once if no replica
-   * of a partition has the disk space for a snapshot. It gives up on a replica whose state machine
-   * has failed, or whose snapshot makes no progress for six times {@code apply-stall-timeout}, but
-   * at least a minute.
+   * <p>A backup does not delay splits or merges, and contains every key exactly once. It waits for
+   * those that are open. It fails if the format level rises before its instant, and at once if no
+   * replica of a partition has the disk space for a snapshot. It gives up on a replica whose state
+   * machine has failed, or whose snapshot makes no progress for six times {@code
+   * apply-stall-timeout}, but at least a minute.
    *
    * @param within longest time for writing the snapshot of one partition; one that is refused, for
-   *     want of a leader, is asked for again for a minute at most
+   *     want of a majority, is asked for again for a minute at most
    * @return blocks its reader; to be closed
    * @throws IllegalStateException if the node has not started yet
    */

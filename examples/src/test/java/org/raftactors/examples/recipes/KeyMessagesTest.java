@@ -8,8 +8,8 @@ import static org.raftactors.examples.recipes.Notes.keysOf;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +36,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.backup.BackupContents;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
@@ -43,6 +44,7 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.StalledPair;
@@ -56,6 +58,9 @@ import org.raftactors.examples.embedding.PekkoMembers;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupSource;
+import org.raftactors.internal.commands.backup.BackupStream;
+import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */
@@ -512,9 +517,7 @@ class KeyMessagesTest {
   @Test
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws Exception {
     start(1);
-    for (int i = 0; i < 100; i++) {
-      run(A + " put padding" + i + PADDING);
-    }
+
     run(A + " send " + B + " note 1");
     run(B + " send " + A + " note 1");
     run(A2 + " send " + B2 + " note 1");
@@ -541,8 +544,16 @@ class KeyMessagesTest {
         .containsExactly(
             new StalledPair(P1, A, B, false, 1, 1, 2, 2, Optional.empty()),
             new StalledPair(P2, B, A, false, 2, 2, 1, 3, Optional.empty()));
-    run(A + " send " + B + " note new"); // It has the number 2 again.
-    run(B + " send " + A + " note new");
+    assertThat(causeOfPlain(A + " note held")).isEqualTo(RejectCause.MESSAGES_DIFFER);
+    assertThat(causeOf(client.proposeOnce(B + " note held", RequestId.of("held", ""))))
+        .isEqualTo(RejectCause.MESSAGES_DIFFER);
+    // Other keys go on. Without recording, their messages still reach a held key.
+    run(A2 + " send " + A + " send " + B + " note new"); // It has the number 2 again.
+    run(B2 + " send " + B + " send " + A + " note new");
+    eventually(
+        () ->
+            assertThat(cluster.await(operator().stalledPairs()))
+                .allMatch(it -> it.command().isPresent()));
     run(A2 + " send " + B2 + " note new");
     awaitNotes(B2, A2 + ":1 " + A2 + ":new ");
     eventually(() -> assertThat(findings()).contains("messages-stalled"));
@@ -561,18 +572,76 @@ class KeyMessagesTest {
     awaitNotes(B, A + ":1 " + A + ":2 " + A + ":new ");
     awaitNotes(A, B + ":1 " + B + ":new ");
     eventually(() -> assertThat(findings()).isEmpty());
+    run(A + " note free");
   }
 
-  /** Makes a backup in which only the first partition, which must be large, lacks some commands. */
+  /**
+   * Makes a backup as release 0.8.0 could, in which only the first partition lacks some commands.
+   */
   static Path unevenBackup(TestCluster cluster, Path scratch, Runnable commands)
       throws IOException {
+    RaftNode node = cluster.node(cluster.nodes().get(0));
+    SnapshotStore.Content first = snapshotsOf(node, scratch.resolve("earlier")).getFirst();
+    commands.run();
+    List<SnapshotStore.Content> all = snapshotsOf(node, scratch.resolve("later"));
+    all.set(0, first);
+    String clusterId = BackupFile.look(scratch.resolve("later")).clusterId();
+    BackupSource source =
+        new BackupSource() {
+          @Override
+          public String clusterId() {
+            return clusterId;
+          }
+
+          @Override
+          public List<PartitionId> partitions() {
+            return IntStream.rangeClosed(1, all.size()).mapToObj(PartitionId::new).toList();
+          }
+
+          @Override
+          public CompletionStage<SnapshotStore.Content> snapshot(PartitionId partition) {
+            return CompletableFuture.completedStage(all.get((int) partition.value() - 1));
+          }
+        };
     Path file = scratch.resolve("backup");
-    try (InputStream in = cluster.node(cluster.nodes().get(0)).backup(Duration.ofMinutes(2));
-        OutputStream out = Files.newOutputStream(file)) {
-      out.write(in.readNBytes(100_000));
-      commands.run();
-      in.transferTo(out);
+    try (InputStream in = new BackupStream(source, System.currentTimeMillis())) {
+      BackupFile.write(in, file);
     }
     return file;
+  }
+
+  private static List<SnapshotStore.Content> snapshotsOf(RaftNode node, Path file)
+      throws IOException {
+    try (InputStream in = node.backup(Duration.ofMinutes(2))) {
+      List<BackupContents.Part> parts = BackupFile.write(in, file).parts();
+      byte[] bytes = Files.readAllBytes(file);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1);
+      List<SnapshotStore.Content> all = new ArrayList<>();
+      int at = 0;
+      for (BackupContents.Part part : parts) {
+        at = text.indexOf("RaftSnap", at);
+        all.add(new Bytes(ByteBuffer.wrap(bytes).slice(at, (int) part.sizeBytes())));
+        at += (int) part.sizeBytes();
+      }
+      return all;
+    }
+  }
+
+  private record Bytes(ByteBuffer bytes) implements SnapshotStore.Content {
+
+    @Override
+    public long size() {
+      return bytes.limit();
+    }
+
+    @Override
+    public int read(long position, ByteBuffer into) {
+      int length = (int) Math.min(into.remaining(), size() - position);
+      into.put(bytes.slice((int) position, length));
+      return position == size() ? -1 : length;
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -151,9 +151,7 @@ class OutboxAuditTest {
             .settings("raft-actors.node.partitions = 2")
             .start();
     client = cluster.client(node(), Transfers.APPLICATION);
-    for (int i = 0; i < 400; i++) {
-      run(new Open(i + "p".repeat(20_000), 1));
-    }
+
     List.of(A, A2, B, B2).forEach(account -> run(new Open(account, 100)));
     run(new Send(A2, B2, 1)); // It waits in the backup, although it has arrived there.
     Path backup =

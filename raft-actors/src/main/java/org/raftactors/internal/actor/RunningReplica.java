@@ -44,6 +44,7 @@ import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.snapshot.SnapshotEvent;
 import org.raftactors.internal.commands.snapshot.TimerLimit;
 import org.raftactors.internal.commands.stream.FollowLog;
@@ -274,13 +275,14 @@ final class RunningReplica<C, Q, R> {
   /** Rejects a proposal that this leader must not put into its log, and returns true then. */
   private boolean rejectsWrite(RaftPartition.Command message) {
     boolean rejects =
-        writeChecks.holdsWrites()
-            && core.role() == Role.LEADER
+        core.role() == Role.LEADER
             && (message instanceof Propose
                 || message instanceof ProposeBatch
-                || message instanceof ProposeExactlyOnce);
+                || message instanceof ProposeExactlyOnce)
+            && (writeChecks.holdsWrites() || proposalIntake.awaitsAudit(incarnation.tenancy()));
     if (rejects) {
-      RejectCause cause = RejectCause.STATES_DIFFER;
+      RejectCause cause =
+          writeChecks.holdsWrites() ? RejectCause.STATES_DIFFER : RejectCause.MESSAGES_UNAUDITED;
       incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
       CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
     }
@@ -346,6 +348,8 @@ final class RunningReplica<C, Q, R> {
       MemberChanges.reshape(core, reshape, now);
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
+    } else if (message instanceof Reservation reservation) {
+      snapshots.reserve(reservation, now);
     } else if (message instanceof PurgeLog request) {
       purge.receive(request, durable(), now);
     } else if (message instanceof FollowLog follow) {

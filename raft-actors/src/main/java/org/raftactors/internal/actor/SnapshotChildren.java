@@ -15,6 +15,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.actor.machine.host.HostMessage;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.snapshot.SnapshotEvent;
 import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
@@ -103,6 +104,11 @@ final class SnapshotChildren {
     }
 
     @Override
+    public void follow(Reservation reservation) {
+      host.tell(new HostMessage.Follow(reservation));
+    }
+
+    @Override
     public void saved(long sizeBytes) {
       host.tell(new HostMessage.Saved(sizeBytes));
     }
@@ -128,6 +134,11 @@ final class SnapshotChildren {
    */
   void request(long number) {
     taker.tell(new SnapshotTaker.Request(number));
+  }
+
+  /** The same for a snapshot at the index of a reservation. */
+  void reserve(long number, Reservation reservation) {
+    taker.tell(new SnapshotTaker.Reserve(number, reservation));
   }
 
   /**

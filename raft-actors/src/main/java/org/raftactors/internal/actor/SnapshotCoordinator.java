@@ -18,6 +18,7 @@ import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.actor.machine.starting.StateMachineRecovery;
 import org.raftactors.internal.actor.shared.Peers;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.snapshot.SnapshotEvent;
 import org.raftactors.internal.commands.snapshot.SnapshotInfo;
 import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
@@ -195,6 +196,16 @@ final class SnapshotCoordinator {
       core.reads().read(request, now); // and then take()
     } else {
       take(request);
+    }
+  }
+
+  void reserve(Reservation reservation, long now) {
+    TakeSnapshot request = TakeSnapshot.asItIs(reservation.replyTo());
+    if (core.machine().condition(now) == MachineCondition.STARTING) {
+      asked(request, now);
+    } else {
+      asked.put(++lastAsked, request);
+      children().reserve(lastAsked, reservation);
     }
   }
 

@@ -13,6 +13,7 @@ import org.raftactors.internal.actor.lookup.ReplicaLookup;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.stream.FollowLog;
 import org.raftactors.internal.support.codec.PeerMessage;
 import org.raftactors.internal.support.codec.SnapshotMessage;
@@ -110,6 +111,7 @@ final class StartGate {
         || message instanceof FollowLog
         || message instanceof ReadHistory
         || message instanceof TakeSnapshot
+        || message instanceof Reservation
         || message instanceof PurgeLog
         || message instanceof Reshape
         || message instanceof ChangeMembers;

@@ -63,7 +63,8 @@ final class ProtocolMeters {
                 Distribution.HEARTBEAT_DELAY),
             timer(
                 "raft.archive.pause",
-                "Time for which the node held back acknowledgements for a restore point",
+                "Time for which the node held back acknowledgements for a restore point or a"
+                    + " backup",
                 Distribution.ARCHIVE_PAUSE),
             timer(
                 "raft.archive.round",

@@ -217,6 +217,10 @@ final class ExactlyOnceIntake {
         refuse(place, RejectCause.COMMAND_UNREADABLE, Duration.ZERO);
       } else if (!check.fitsTargets(entry.body(), commands)) {
         refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
+      } else if (!core.proposals().areEvaluated()
+          && entry.body().packet() == null
+          && commands.stream().anyMatch(each -> check.isHeld(each, entry.position()))) {
+        refuse(place, RejectCause.MESSAGES_DIFFER, Duration.ZERO);
       } else {
         followMessages(entry.body().packet());
         addWithLifetime(place, entry, commands);

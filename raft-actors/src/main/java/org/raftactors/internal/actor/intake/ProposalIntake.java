@@ -15,6 +15,7 @@ import org.raftactors.TransferLeadership;
 import org.raftactors.WrongGeneration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.BatchedCommand;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.actor.machine.answering.Fencing;
@@ -31,7 +32,6 @@ import org.raftactors.internal.network.remoting.BatchFences;
 import org.raftactors.internal.support.monitoring.ReplicaMonitor;
 import org.raftactors.internal.support.requests.ProposeBatch;
 import org.raftactors.internal.support.requests.ProposeExactlyOnce;
-import org.raftactors.internal.support.tracing.Tracing;
 
 /**
  * Takes proposals in: a leader looks at each command first, see {@link CommandCheck}. While its
@@ -59,7 +59,12 @@ public final class ProposalIntake {
     this.monitor = monitor;
     this.fences = BatchFences.get(system);
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
-    this.commandCheck = new CommandCheck(blueprint, monitor.failures(), Tracing.get(system));
+    this.commandCheck = new CommandCheck(blueprint, monitor.failures(), system);
+  }
+
+  /** Tells whether any key may have lost messages. Only a state on disk stores them. */
+  public boolean awaitsAudit(Tenancy tenancy) {
+    return commandCheck.hold().awaitsAudit() && (tenancy.post() != null || !tenancy.isRunning());
   }
 
   private boolean hasRoom() {
@@ -83,6 +88,9 @@ public final class ProposalIntake {
       if (decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
         CoreAnswers.tell(propose.replyTo(), unreadable(command));
+      } else if (isHeld(core, decoded)) {
+        monitor.rejected(RejectReason.TOO_LARGE, 1);
+        CoreAnswers.tell(propose.replyTo(), CoreAnswers.forGood(RejectCause.MESSAGES_DIFFER));
       } else {
         SingleCommand waiter = new SingleCommand(propose, decoded);
         core.propose(new Proposal(command, waiter, EntryKind.COMMAND, generation), now);
@@ -129,6 +137,9 @@ public final class ProposalIntake {
       if (looksAtIt && decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
         refusals.tell(waiter, unreadable(command));
+      } else if (decoded != null && isHeld(core, decoded)) {
+        monitor.rejected(RejectReason.TOO_LARGE, 1);
+        refusals.tell(waiter, CoreAnswers.forGood(RejectCause.MESSAGES_DIFFER));
       } else {
         proposals.add(new Proposal(command, waiter, EntryKind.COMMAND, batch.generation()));
         ahead += looksAtIt ? 1 : 0;
@@ -203,6 +214,11 @@ public final class ProposalIntake {
       fullDisk.roomIsBack();
     }
     return there;
+  }
+
+  /** A recording leader looks at the key later, when it runs the command. */
+  private boolean isHeld(RaftCore core, Object command) {
+    return !core.proposals().areEvaluated() && commandCheck.isHeld(command, null);
   }
 
   /** The rejection of a command that the leader cannot decode. */

@@ -249,7 +249,8 @@ public final class SnapshotSource {
     return digest.value();
   }
 
-  private boolean hasNews() {
+  /** Tells whether the newest snapshot lacks anything. */
+  public boolean hasNews() {
     return entries > 0 || isReshaped();
   }
 

@@ -2,6 +2,7 @@ package org.raftactors.internal.commands.archive;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
 /**
- * Lets the replicas of a node keep still for a restore point.
+ * Lets the replicas of a node keep still for a restore point or a backup.
  *
  * <p>A replica acknowledges an entry, or counts it for its own majority, only after its core has
  * heard that the entry is durable. That news passes this gate, which notes the replica's log end in
@@ -59,6 +60,12 @@ public final class WriteGate implements Extension {
         }
       };
 
+  /** What a pause is for. The pauses of one purpose neither end nor space those of the other. */
+  public enum Purpose {
+    POINT,
+    BACKUP
+  }
+
   /**
    * The log ends just before the gate was opened.
    *
@@ -74,13 +81,14 @@ public final class WriteGate implements Extension {
   private final List<Runnable> waiting = new ArrayList<>();
   private long pause = NO_PAUSE;
   private String pausedCluster = "";
+  private Purpose pausedFor = Purpose.POINT;
   private long closedAt;
+  private final Map<Purpose, Long> lastClosedAt = new EnumMap<>(Purpose.class);
 
   /** Makes an open gate, which reports the duration of each pause. */
   public WriteGate(ProcessEnvironment process, LongConsumer pauseNanos) {
     this.process = process;
     this.pauseNanos = pauseNanos;
-    this.closedAt = process.nanoTime() - SPACING_NANOS;
   }
 
   public static WriteGate get(ActorSystem<?> system) {
@@ -99,21 +107,28 @@ public final class WriteGate implements Extension {
   /**
    * Pauses the replicas of a cluster, unless they are paused already.
    *
-   * @return the number of the pause, or {@link #NO_PAUSE} if the last pause was too recent
+   * @return the number of the pause, or {@link #NO_PAUSE} if the last pause was too recent, or the
+   *     present pause has another purpose
    */
-  public synchronized long close(String cluster, Duration longest) {
+  public synchronized long close(String cluster, Duration longest, Purpose purpose) {
     long now = process.nanoTime();
-    if (pause == NO_PAUSE && now - closedAt >= SPACING_NANOS) {
+    Long last = lastClosedAt.get(purpose);
+    if (pause == NO_PAUSE && (last == null || now - last >= SPACING_NANOS)) {
       // A counter would repeat its numbers after a restart.
       long number = process.random().nextLong() | 1;
       long nanos = Math.min(longest.toNanos(), LONGEST_PAUSE.toNanos());
       pause = number;
       pausedCluster = cluster;
       closedAt = now;
-      seats.forEach(seat -> seat.digests.beginRound(seat.end.index(), DIGEST_ROOM / seats.size()));
+      pausedFor = purpose;
+      lastClosedAt.put(purpose, now);
+      if (purpose == Purpose.POINT) {
+        seats.forEach(
+            seat -> seat.digests.beginRound(seat.end.index(), DIGEST_ROOM / seats.size()));
+      }
       var unused = process.timer(nanos).thenRun(() -> expire(number));
     }
-    return pause;
+    return purpose == pausedFor ? pause : NO_PAUSE;
   }
 
   private synchronized void expire(long number) {
@@ -122,20 +137,28 @@ public final class WriteGate implements Extension {
     }
   }
 
-  /** Ends any pause, and returns the log ends of a cluster. */
-  public synchronized Opened open(String cluster, long number) {
+  /** Ends any pause of a purpose, and returns the log ends of a cluster. */
+  public synchronized Opened open(String cluster, long number, Purpose purpose) {
+    Opened opened = look(cluster, number);
+    if (purpose == Purpose.POINT) {
+      seats.stream().filter(it -> it.replica.clusterId().equals(cluster)).forEach(Seat::noteRound);
+    }
+    if (pause != NO_PAUSE && purpose == pausedFor) {
+      release();
+    }
+    return opened;
+  }
+
+  /** Returns what {@link #open} would return now. */
+  public synchronized Opened look(String cluster, long number) {
     List<LogEnd> ends = new ArrayList<>(seats.size());
     for (Seat seat : seats) {
       if (seat.replica.clusterId().equals(cluster)) {
         boolean isSure = !seat.isCautious && seat.joinedIn != number;
-        seat.noteRound();
         ends.add(new LogEnd(seat.replica.partition(), seat.replica.self(), seat.end, isSure));
       }
     }
     boolean unbroken = pause != NO_PAUSE && pause == number;
-    if (pause != NO_PAUSE) {
-      release();
-    }
     return new Opened(unbroken, ends);
   }
 

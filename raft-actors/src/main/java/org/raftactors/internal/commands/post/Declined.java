@@ -1,6 +1,7 @@
 package org.raftactors.internal.commands.post;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
@@ -21,6 +22,9 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
   private static final String BELOW_LEVEL =
       "The command would make a call, which needs format level 8, and had no effect. Upgrade all"
           + " nodes, and then run 'raft-admin raise-level 8'. In a group, upgrade all members.";
+
+  private static final List<RejectCause> RECORDED_BY_CODE =
+      List.of(RejectCause.CALL_BACKLOG_FULL, RejectCause.MESSAGES_DIFFER);
 
   private final transient RejectCause rejection;
 
@@ -46,9 +50,11 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
     if (exception.equals(RejectCause.LEVEL_NOT_RAISED.code())) {
       return new Declined(BELOW_LEVEL, RejectCause.LEVEL_NOT_RAISED);
     }
-    return exception.equals(RejectCause.CALL_BACKLOG_FULL.code())
-        ? new Declined(RejectCause.CALL_BACKLOG_FULL)
-        : new Declined(rejectionOf(cause), exception);
+    return RECORDED_BY_CODE.stream()
+        .filter(each -> each.code().equals(exception))
+        .findAny()
+        .map(Declined::new)
+        .orElseGet(() -> new Declined(rejectionOf(cause), exception));
   }
 
   /**
@@ -102,12 +108,12 @@ public final class Declined extends RuntimeException implements Tracing.Coded {
   }
 
   /**
-   * Returns what a recording leader writes into the log. A declined call is a failed command, with
-   * the code of its cause in place of an exception's class. The format has no cause of its own for
-   * it.
+   * Returns what a recording leader writes into the log. A declined call or a held key is a failed
+   * command, with the code of its cause in place of an exception's class. The format has no cause
+   * of its own for it.
    */
   public Failure.Caused asFailure() {
-    return rejection.equals(RejectCause.CALL_BACKLOG_FULL)
+    return RECORDED_BY_CODE.contains(rejection)
         ? new Failure.Caused(FailureCause.COMMAND_FAILED, rejection.code())
         : new Failure.Caused(recorded(), "");
   }

@@ -54,6 +54,8 @@ public final class Posts implements Extension {
   private final AtomicBoolean unaudited = new AtomicBoolean();
   private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
 
+  private volatile Function<ReplicaSpec, Hold> holds = replica -> Hold.NONE;
+
   Posts(HeapShare held, LongSupplier nanos) {
     this.forwarding = new Forwarding(nanos);
     this.held = held;
@@ -75,6 +77,15 @@ public final class Posts implements Extension {
   /** Tells the node that a replica has letters or marks. Returns null if it is not the node's. */
   public @Nullable Carrier carrierOf(ReplicaSpec replica) {
     return carriers.apply(replica);
+  }
+
+  /** Lets a node's audit hold keys. */
+  public void holdBy(Function<ReplicaSpec, Hold> audit) {
+    holds = audit;
+  }
+
+  public Hold holdOf(ReplicaSpec replica) {
+    return holds.apply(replica);
   }
 
   /** Sums up the backlogs of the partitions that are led from here. */

@@ -33,6 +33,11 @@ final class SnapshotRequests {
     waiting = new ArrayList<>();
   }
 
+  /** A view of an earlier moment is asked for, which only this request wants. */
+  void serveOnly(long number) {
+    served = new ArrayList<>(List.of(number));
+  }
+
   boolean isServing() {
     return !served.isEmpty();
   }

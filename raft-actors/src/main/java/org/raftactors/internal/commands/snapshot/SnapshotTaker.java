@@ -1,6 +1,8 @@
 package org.raftactors.internal.commands.snapshot;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -32,10 +34,10 @@ import org.slf4j.LoggerFactory;
  * an answer in any case, and a view that is made after the asking. A state machine that makes no
  * view within the snapshot timeout loses the permit to others; its view then waits for a new one.
  *
- * <p>States: idle; waiting for a permit; waiting for the view; writing; looking for the newest one,
- * if nothing is new and somebody asked; pausing after a failure; off, for a state machine without
- * snapshots. A child of the replica: nothing of it survives a crash, and a write that still runs
- * then is told to end.
+ * <p>States: idle; waiting for the index of a {@link Reservation}; waiting for a permit; waiting
+ * for the view; writing; looking for the newest one, if nothing is new and somebody asked; pausing
+ * after a failure; off, for a state machine without snapshots. A child of the replica: nothing of
+ * it survives a crash, and a write that still runs then is told to end.
  */
 public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command> {
 
@@ -72,6 +74,12 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
    * @param number goes with the answer
    */
   public record Request(long number) implements Command {}
+
+  /** The same for a snapshot at the index of a reservation. */
+  public record Reserve(long number, Reservation reservation) implements Command {}
+
+  /** The replica has reached the index of a reservation, or that has been released. */
+  private record Review(Reserve reserve) implements Command {}
 
   /**
    * From the host: the view.
@@ -115,6 +123,9 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
      */
     void takeView(boolean anyway, ActorRef<Command> replyTo);
 
+    /** Tells that a reservation has got its index, or has been released. For any thread. */
+    void follow(Reservation reservation);
+
     /**
      * Tells that the view which was taken last is durable.
      *
@@ -151,6 +162,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
   private enum State {
     IDLE,
+    RESERVED,
     WAITING,
     VIEWING,
     WRITING,
@@ -163,6 +175,8 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
   private static final SnapshotResult UNSUPPORTED =
       notTaken(SnapshotResult.Reason.UNSUPPORTED, "the state machine has no snapshots");
+  private static final SnapshotResult RELEASED =
+      notTaken(SnapshotResult.Reason.UNAVAILABLE, "its reservation has been released");
   private static final SnapshotResult NO_STATE =
       notTaken(
           SnapshotResult.Reason.NOTHING_APPLIED,
@@ -177,11 +191,16 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private final Host host;
   private final ActorRef<RaftPartition.Command> shell;
   private final SnapshotRequests requests;
+  private final ArrayDeque<Reserve> reservations = new ArrayDeque<>(0);
+
+  /** The reservation that has been granted, until the host is asked for its view. */
+  private @Nullable Reserve reserved;
+
   private State state = State.IDLE;
   private boolean anyway;
   private boolean askedAnyway;
 
-  /** A snapshot became due while the newest was read for a request: the host says so only once. */
+  /** A snapshot became due while no new one was sure to be written: the host says so only once. */
   private boolean dueMeanwhile;
 
   private Permits.@Nullable Ticket permit;
@@ -250,6 +269,8 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
         .onMessage(Changed.class, changed -> onChanged())
         .onMessage(Waited.class, waited -> startTimer(waited.age()))
         .onMessage(Request.class, this::onRequest)
+        .onMessage(Reserve.class, this::onReserve)
+        .onMessage(Review.class, review -> onReview(review.reserve()))
         .onMessageEquals(Granted.INSTANCE, this::onGranted)
         .onMessageEquals(ViewIsLate.INSTANCE, this::onViewIsLate)
         .onMessage(Taken.class, this::onTaken)
@@ -268,7 +289,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private Behavior<Command> onTake() {
     if (state == State.IDLE) {
       begin();
-    } else if (state == State.LOOKING) {
+    } else {
       dueMeanwhile = true;
     }
     return this;
@@ -309,10 +330,59 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     return onTake();
   }
 
+  private Behavior<Command> onReserve(Reserve reserve) {
+    if (state == State.OFF) {
+      requests.tell(reserve.number(), UNSUPPORTED);
+      return this;
+    }
+    reservations.add(reserve);
+    reviewAfter(reserve.reservation().released(), reserve);
+    if (state == State.IDLE) {
+      idle();
+    }
+    return onRetry();
+  }
+
+  private void reviewAfter(CompletableFuture<?> event, Reserve reserve) {
+    ActorRef<Command> self = getContext().getSelf();
+    var unused = event.thenRun(() -> self.tell(new Review(reserve)));
+  }
+
+  private void grant(Reserve reserve) {
+    state = State.RESERVED;
+    reserved = reserve;
+    Reservation reservation = reserve.reservation();
+    var unused = reservation.index().thenRun(() -> host.follow(reservation));
+    reviewAfter(reservation.reached(), reserve);
+    reservation.granted().complete(true);
+  }
+
+  private Behavior<Command> onReview(Reserve reserve) {
+    if (reservations.remove(reserve)) {
+      requests.tell(reserve.number(), RELEASED);
+    } else if (state == State.RESERVED && reserve.equals(reserved) && !endsReleased(reserve)) {
+      begin();
+    }
+    return this;
+  }
+
+  /** Goes on without the granted reservation if it has been released, and returns true then. */
+  private boolean endsReleased(Reserve reserve) {
+    if (!reserve.reservation().released().isDone()) {
+      return false;
+    }
+    reserved = null;
+    host.follow(reserve.reservation());
+    requests.tell(reserve.number(), RELEASED);
+    idle();
+    return true;
+  }
+
   private Behavior<Command> onRetry() {
     if (state == State.PAUSING) {
-      state = State.IDLE;
-      onTake();
+      timers.cancel(Retry.INSTANCE);
+      dueMeanwhile = true;
+      idle();
     }
     return this;
   }
@@ -323,16 +393,28 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
       late = null;
       return write(taken);
     }
-    requests.viewBegins();
-    view(anyway); // only now: a view that waits would hold on to memory
+    Reserve reserve = reserved;
+    if (reserve == null) {
+      requests.viewBegins();
+      view(anyway); // only now: a view that waits would hold on to memory
+    } else if (!endsReleased(reserve)) {
+      reserved = null;
+      requests.serveOnly(reserve.number());
+      askedAnyway = false;
+      askForView(false);
+    }
     return this;
   }
 
   private void view(boolean evenIfNothingIsNew) {
-    state = State.VIEWING;
     askedAnyway = evenIfNothingIsNew;
     anyway = false;
     dueMeanwhile = false;
+    askForView(evenIfNothingIsNew);
+  }
+
+  private void askForView(boolean evenIfNothingIsNew) {
+    state = State.VIEWING;
     timers.startSingleTimer(ViewIsLate.INSTANCE, TimerLimit.cut(settings.snapshots().timeout()));
     host.takeView(evenIfNothingIsNew, getContext().getSelf());
   }
@@ -426,6 +508,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     SnapshotInfo info = done.info();
 
     anyway = false; // whoever needs one meanwhile gets this one
+    dueMeanwhile = false;
     pause = pause.reset();
     timers.cancel(Tick.INSTANCE);
     host.saved(info.sizeBytes());
@@ -438,7 +521,9 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   private void idle() {
     releasePermit();
     state = State.IDLE;
-    if (anyway || dueMeanwhile || requests.areWaiting()) {
+    if (!reservations.isEmpty() && !requests.areWaiting()) {
+      grant(reservations.remove());
+    } else if (anyway || dueMeanwhile || requests.areWaiting()) {
       begin();
     }
   }
@@ -453,6 +538,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
           LogText.redact(failure).toString());
       shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), true));
       requests.answerAll(UNSUPPORTED);
+      refuseReservations(UNSUPPORTED);
       return this;
     }
     state = State.PAUSING;
@@ -497,8 +583,24 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     return new SnapshotResult.NotTaken(reason, detail);
   }
 
+  private void refuseReservations(SnapshotResult result) {
+    if (reserved != null) {
+      reservations.add(reserved);
+      reserved = null;
+    }
+    for (Reserve each : reservations) {
+      each.reservation().released().complete(true);
+      host.follow(each.reservation());
+      requests.tell(each.number(), result);
+    }
+    reservations.clear();
+  }
+
   private Behavior<Command> onRestart() {
-    requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, "it was cut short, see the log"));
+    SnapshotResult cutShort =
+        notTaken(SnapshotResult.Reason.FAILED, "it was cut short, see the log");
+    requests.answerAll(cutShort);
+    refuseReservations(cutShort);
     return onStop();
   }
 

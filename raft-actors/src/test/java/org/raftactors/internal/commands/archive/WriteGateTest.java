@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.commands.archive.WriteGate.Purpose;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 
@@ -46,12 +47,12 @@ class WriteGateTest {
   @Test
   void pause_holdsBackTheNewsAndShowsTheEndFromBefore() {
     WriteGate.Seat seat = join("c", false);
-    long number = gate.close("c", LONGEST);
+    long number = gate.close("c", LONGEST, Purpose.POINT);
 
     assertThat(pass(seat)).isFalse();
-    assertThat(gate.close("c", LONGEST)).isEqualTo(number);
+    assertThat(gate.close("c", LONGEST, Purpose.POINT)).isEqualTo(number);
     process.pass(3);
-    WriteGate.Opened opened = gate.open("c", number);
+    WriteGate.Opened opened = gate.open("c", number, Purpose.POINT);
 
     assertThat(opened.unbroken()).isTrue();
     assertThat(opened.ends())
@@ -59,58 +60,75 @@ class WriteGateTest {
     assertThat(askedAgain).hasValue(1);
     assertThat(pauses).containsExactly(3_000_000L);
     assertThat(pass(seat)).isTrue();
-    assertThat(gate.open("c", number).ends()).extracting(LogEnd::position).containsExactly(SECOND);
+    assertThat(gate.open("c", number, Purpose.POINT).ends())
+        .extracting(LogEnd::position)
+        .containsExactly(SECOND);
   }
 
   @Test
   void pause_endsByItselfAndIsBrokenThen() {
     WriteGate.Seat seat = join("c", false);
-    long number = gate.close("c", Duration.ofDays(1));
+    long number = gate.close("c", Duration.ofDays(1), Purpose.POINT);
     pass(seat);
 
     process.pass(WriteGate.LONGEST_PAUSE.toMillis());
 
     assertThat(askedAgain).hasValue(1);
     assertThat(pass(seat)).isTrue();
-    assertThat(gate.open("c", number).unbroken()).isFalse();
+    assertThat(gate.open("c", number, Purpose.POINT).unbroken()).isFalse();
   }
 
   @Test
   void laterPause_doesNotStandForAnEarlierOneAndComesAfterNearlyASecond() {
-    long first = gate.close("c", LONGEST);
+    long first = gate.close("c", LONGEST, Purpose.POINT);
     process.pass(899);
-    assertThat(gate.close("c", LONGEST)).isEqualTo(WriteGate.NO_PAUSE);
-    assertThat(gate.open("c", WriteGate.NO_PAUSE).unbroken()).isFalse();
+    assertThat(gate.close("c", LONGEST, Purpose.POINT)).isEqualTo(WriteGate.NO_PAUSE);
+    assertThat(gate.open("c", WriteGate.NO_PAUSE, Purpose.POINT).unbroken()).isFalse();
 
     process.pass(1);
-    assertThat(gate.close("c", LONGEST)).isNotIn(first, WriteGate.NO_PAUSE);
-    assertThat(gate.open("c", first).unbroken()).isFalse();
+    assertThat(gate.close("c", LONGEST, Purpose.POINT)).isNotIn(first, WriteGate.NO_PAUSE);
+    assertThat(gate.open("c", first, Purpose.POINT).unbroken()).isFalse();
   }
 
   @Test
   void logEnd_isNotSure_ifTheReplicaIsCautiousOrHasStartedDuringThePause() {
     WriteGate.Seat cautious = join("c", true);
-    long number = gate.close("c", LONGEST);
+    long number = gate.close("c", LONGEST, Purpose.POINT);
     WriteGate.Seat late = join("c", false);
-    assertThat(gate.open("c", number).ends()).extracting(LogEnd::isSure).containsOnly(false);
+    assertThat(gate.open("c", number, Purpose.POINT).ends())
+        .extracting(LogEnd::isSure)
+        .containsOnly(false);
 
     cautious.caughtUp();
     process.pass(1_000);
-    assertThat(gate.open("c", gate.close("c", LONGEST)).ends())
+    assertThat(gate.open("c", gate.close("c", LONGEST, Purpose.POINT), Purpose.POINT).ends())
         .extracting(LogEnd::isSure)
         .containsExactly(true, true);
 
     late.leave();
-    assertThat(gate.open("c", number).ends()).hasSize(1);
+    assertThat(gate.open("c", number, Purpose.POINT).ends()).hasSize(1);
+  }
+
+  @Test
+  void pauseForABackup_neitherDisturbsNorSpacesThoseForPoints() {
+    WriteGate.Seat seat = join("c", false);
+    long backup = gate.close("c", LONGEST, Purpose.BACKUP);
+    assertThat(gate.close("c", LONGEST, Purpose.POINT)).isEqualTo(WriteGate.NO_PAUSE);
+    assertThat(gate.open("c", backup, Purpose.BACKUP).unbroken()).isTrue();
+    assertThat(seat.heldFrom()).isEqualTo(Long.MAX_VALUE);
+
+    long point = gate.close("c", LONGEST, Purpose.POINT);
+    assertThat(gate.open("c", WriteGate.NO_PAUSE, Purpose.BACKUP).unbroken()).isFalse();
+    assertThat(gate.open("c", point, Purpose.POINT).unbroken()).isTrue();
   }
 
   @Test
   void replicaOfAnotherCluster_isNeitherPausedNorShown() {
     WriteGate.Seat guest = join("other", false);
-    long number = gate.close("c", LONGEST);
+    long number = gate.close("c", LONGEST, Purpose.POINT);
 
     assertThat(pass(guest)).isTrue();
-    assertThat(gate.open("c", number).ends()).isEmpty();
+    assertThat(gate.open("c", number, Purpose.POINT).ends()).isEmpty();
   }
 
   /** Has only a clock, timers and randomness. */

@@ -115,6 +115,11 @@ class SnapshotTakerTest {
           }
 
           @Override
+          public void follow(Reservation reservation) {
+            reservation.reached().complete(true);
+          }
+
+          @Override
           public void saved(long sizeBytes) {
             saved.ref().tell(sizeBytes);
           }
@@ -164,6 +169,46 @@ class SnapshotTakerTest {
 
   private SnapshotEvent.Saved savedEvent() {
     return shell.expectMessageClass(SnapshotEvent.Saved.class, CEILING);
+  }
+
+  private Reservation reserve(ActorRef<SnapshotTaker.Command> taker, long number) {
+    var reservation =
+        new Reservation(
+            kit.system().ignoreRef(),
+            new CompletableFuture<>(),
+            new CompletableFuture<>(),
+            new CompletableFuture<>(),
+            new CompletableFuture<>());
+    taker.tell(new SnapshotTaker.Reserve(number, reservation));
+    assertThat(reservation.granted()).succeedsWithin(CEILING);
+    return reservation;
+  }
+
+  @Test
+  void request_getsALaterView_whenItComesDuringAReservation() {
+    ActorRef<SnapshotTaker.Command> taker = taker();
+    Reservation reservation = reserve(taker, 1);
+    taker.tell(new SnapshotTaker.Request(2));
+    reservation.index().complete(10L);
+
+    answer(taken(10));
+    savedEvent();
+    isAnswered(1, SnapshotResult.Taken.class, 10);
+    answer(taken(20));
+    savedEvent();
+    isAnswered(2, SnapshotResult.Taken.class, 20);
+  }
+
+  @Test
+  void dueSnapshot_isTaken_whenAReservationIsReleased() {
+    ActorRef<SnapshotTaker.Command> taker = taker();
+    Reservation reservation = reserve(taker, 1);
+    taker.tell(SnapshotTaker.Take.INSTANCE);
+    reservation.released().complete(true);
+
+    isRefused(1, SnapshotResult.Reason.UNAVAILABLE);
+    answer(taken(10));
+    assertThat(savedEvent().snapshot().position().index()).isEqualTo(10);
   }
 
   @Test

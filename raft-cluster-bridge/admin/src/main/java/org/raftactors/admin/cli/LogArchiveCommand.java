@@ -159,7 +159,7 @@ final class LogArchiveCommand {
           Instant point = contents.label().createdAt();
           output.say(
               uneven
-                  ? "%s goes beyond the restore point %s. Its partitions end at different moments, as in an ordinary backup"
+                  ? "%s goes beyond the restore point %s. Its partitions end at different moments"
                       .formatted(place, point)
                   : "%s is a backup of the restore point %s".formatted(place, point));
           return true;

@@ -74,7 +74,20 @@ class PaymentScenariosTest {
   }
 
   @Test
+  void money_keepsItsSum_whenABackupFromAmidTransfersAndFaultsIsRestored() {
+    settings.put(BackupAction.OLDER, false);
+    add(4_000, BackupAction.BACKUP);
+    add(4_100, PartitionCall.SPLIT);
+    add(8_000, BackupAction.BACKUP);
+    add(8_050, ProcessFault.KILL);
+    add(13_000, BackupAction.BACKUP);
+    add(18_000, LossFault.LOSE_ALL);
+    reach(3, false, BackupAction.AMID_TRANSFERS, "money: inherited pair fits");
+  }
+
+  @Test
   void pairsThatDoNotFit_areReportedAndRepaired_afterARestore() {
+    settings.put(BackupAction.OLDER, true);
     add(12_000, BackupAction.BACKUP);
     add(17_000, LossFault.LOSE_ALL);
 

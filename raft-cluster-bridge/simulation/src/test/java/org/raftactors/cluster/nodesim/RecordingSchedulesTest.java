@@ -114,6 +114,8 @@ class RecordingSchedulesTest {
                 "100ms",
                 Payments.BACKUP_PAUSE,
                 250,
+                BackupAction.OLDER,
+                true,
                 "raft-actors.node.partitions",
                 3));
   }

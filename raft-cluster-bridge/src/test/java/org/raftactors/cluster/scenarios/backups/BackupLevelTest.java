@@ -29,13 +29,13 @@ class BackupLevelTest {
     try (RealCluster old = new RealCluster(directory, "old")) {
       var first = old.up("old", "raft-actors.node.hello-interval = 1s");
       done(first.started());
-      assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(7);
+      assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(8);
     }
     try (RealCluster restored = new RealCluster(directory, "new")) {
       Restore.restore(directory.resolve("first"), directory.resolve("new"));
       var node = restored.up("new").node();
       restored.awaitReady();
-      assertThat(node.cluster().level()).isEqualTo(8);
+      assertThat(node.cluster().level()).isEqualTo(9);
     }
   }
 

@@ -109,9 +109,10 @@ class ReshapedDataTest {
       change(partitions, all -> all.create("ledger"));
       done(ledger(old, "n1").renewingSession().propose("sum", "sum=7", LONG));
       change(partitions, all -> all.move(p(3), new NodeId("n1"), new NodeId("n2")));
+      change(partitions, all -> all.merge(p(1), p(2)));
+      change(partitions, all -> all.split(p(4)));
       try (InputStream stream = old.get("n1").node().backup(LONG)) {
-        InputStream intoFirstSnapshot = new ByteArrayInputStream(stream.readNBytes(128));
-        change(partitions, all -> all.merge(p(1), p(2)));
+        InputStream intoFirstSnapshot = new ByteArrayInputStream(stream.readNBytes(256));
         change(partitions, all -> all.split(p(4)));
         assertThat(
                 BackupFile.write(new SequenceInputStream(intoFirstSnapshot, stream), backup)

@@ -27,6 +27,7 @@ import org.raftactors.internal.commands.archive.CopiedLog;
 import org.raftactors.internal.commands.archive.CopyLog;
 import org.raftactors.internal.commands.history.ReadHistory;
 import org.raftactors.internal.commands.snapshot.PurgeLog;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.stream.FollowLog;
 import org.raftactors.internal.core.Refusal;
 import org.raftactors.internal.core.Uncertainty;
@@ -116,6 +117,8 @@ public final class CoreAnswers {
               ? SnapshotResult.Reason.RESTORING
               : SnapshotResult.Reason.UNAVAILABLE;
       notTaken(request, why, detail.get());
+    } else if (message instanceof Reservation reservation) {
+      refuse(TakeSnapshot.asItIs(reservation.replyTo()), cause, retryAfter, detail);
     } else if (message instanceof PurgeLog request) {
       request.replyTo().tell("the replica does not run: " + detail.get());
     } else if (message instanceof FollowLog follow) {

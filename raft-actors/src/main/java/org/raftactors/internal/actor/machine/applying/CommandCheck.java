@@ -3,10 +3,14 @@ package org.raftactors.internal.actor.machine.applying;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
+import org.raftactors.internal.commands.post.Hold;
+import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.once.Command;
@@ -30,16 +34,45 @@ public final class CommandCheck {
   private final Codec<?> codec;
   private final Codecs<?, ?, ?> codecs;
   private final Tracing tracing;
+  private final Posts posts;
+  private final ReplicaSpec spec;
   private final String label;
   private final int maxBytes;
 
-  public CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log, Tracing tracing) {
-    this.tracing = tracing;
+  public CommandCheck(
+      ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log, ActorSystem<?> system) {
+    this.tracing = Tracing.get(system);
+    this.posts = Posts.get(system);
+    this.spec = blueprint.spec();
     this.log = log;
     this.codecs = blueprint.codecs();
     this.codec = blueprint.codecs().command();
     this.label = blueprint.label();
     this.maxBytes = blueprint.settings().core().maxEntryBytes();
+  }
+
+  /** Returns the keys that take no write at present. */
+  public Hold hold() {
+    return posts.holdOf(spec);
+  }
+
+  /**
+   * Tells whether the key of a caller's command is held.
+   *
+   * @param position of the request's key; null for a plain proposal, which has none
+   */
+  @SuppressWarnings("unchecked") // by the same codecs
+  public boolean isHeld(Object command, @Nullable Long position) {
+    Hold hold = hold();
+    try {
+      return !hold.isEmpty()
+          && hold.rejects(
+              ((Codecs<Object, ?, ?>) codecs).keyOfCommand(command).orElse(null), position);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      log.error("{} refuses a command, whose key cannot be found", label, LogText.redact(e));
+      return true;
+    }
   }
 
   /** Tells whether the core refuses the command for its size: then it is not decoded. */

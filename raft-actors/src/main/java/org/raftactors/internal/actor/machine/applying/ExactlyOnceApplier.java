@@ -92,7 +92,7 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
     this.idGrowth = IdLifetime.get(system).growth();
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
-    this.check = new CommandCheck(start.blueprint(), repeated, tracing);
+    this.check = new CommandCheck(start.blueprint(), repeated, system);
     this.values = ValueCheck.of(system);
     this.pace = DeliveryPace.ID.apply(system);
     this.codecs = start.blueprint().codecs();

@@ -367,6 +367,9 @@ public final class Evaluation<C, R> {
     Body body = request.body();
     boolean hasCaller =
         body.packet() == null && !(request.read.entry() instanceof ExactlyOnceEntry.Fire);
+    if (isHeld(request, place, command)) {
+      throw new Declined(RejectCause.MESSAGES_DIFFER);
+    }
     R result =
         calls.call(
             (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
@@ -404,6 +407,17 @@ public final class Evaluation<C, R> {
     }
     applier.values.verifyResult(codec, result, bytes);
     return bytes;
+  }
+
+  /** The outcome of a call is a fact, which a held key must still learn. */
+  private boolean isHeld(Request request, int place, C command) {
+    Packet packet = request.body().packet();
+    if (packet != null) {
+      return packet.kind() == Packet.Kind.DELIVER
+          && applier.check.hold().rejects(packet.letters().get(place));
+    }
+    boolean isPlain = request.entry.kind() == EntryKind.COMMAND;
+    return applier.check.isHeld(command, isPlain ? null : request.read.entry().position());
   }
 
   /** Throws if the command's key is suspended. */

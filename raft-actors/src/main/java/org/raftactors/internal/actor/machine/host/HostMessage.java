@@ -7,6 +7,7 @@ import org.raftactors.internal.actor.machine.answering.ReadQueue;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.reshape.SourceStaged;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.snapshot.SnapshotPolicy;
 import org.raftactors.internal.commands.snapshot.SnapshotTaker;
 import org.raftactors.internal.commands.snapshot.Snapshots;
@@ -69,6 +70,9 @@ public sealed interface HostMessage {
    * @param replyTo gets the view, or why there is none
    */
   record TakeView(boolean anyway, ActorRef<SnapshotTaker.Command> replyTo) implements HostMessage {}
+
+  /** A reservation has got its index, at which the next view is wanted, or has been released. */
+  record Follow(Reservation reservation) implements HostMessage {}
 
   /**
    * The last view was written, and is durable.

@@ -1,6 +1,7 @@
 package org.raftactors.internal.actor.machine.host;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
 import org.raftactors.internal.actor.machine.SnapshotSource;
@@ -9,8 +10,10 @@ import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.Checkpoints;
 import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.snapshot.OfferedView;
+import org.raftactors.internal.commands.snapshot.Reservation;
 import org.raftactors.internal.commands.snapshot.SnapshotPostponed;
 import org.raftactors.internal.commands.snapshot.SnapshotTaker;
+import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
@@ -31,6 +34,12 @@ final class HostViews {
   private final UnansweredRequests.Progress progress;
   private @Nullable OfferedView offered;
 
+  /** The reservation whose view the taker has yet to ask for. */
+  private @Nullable Reservation reservation;
+
+  /** The answer for that reservation, once the state has gone on. */
+  private SnapshotTaker.@Nullable Command kept;
+
   HostViews(Tenancy tenancy, SnapshotSource source, UnansweredRequests.Progress progress) {
     this.tenancy = tenancy;
     this.source = source;
@@ -48,7 +57,10 @@ final class HostViews {
       ExactlyOnceState hosted,
       LogPosition position,
       boolean anyway) {
-    boolean wanted = source.wantsView() || (anyway && position.index() > 0);
+    boolean wanted =
+        source.wantsView()
+            || (anyway && position.index() > 0)
+            || (reservation != null && source.hasNews());
     if (machine == null || !wanted) {
       source.foundUnchanged();
       return new SnapshotTaker.NothingNew(machine == null ? LogPosition.ZERO : position);
@@ -66,6 +78,39 @@ final class HostViews {
     } finally {
       progress.otherCall(false);
     }
+  }
+
+  /** Notes a reservation that has got its index, or has been released. */
+  void follow(Reservation changed, LogPosition position) {
+    if (!changed.released().isDone()) {
+      reservation = changed;
+      applied(position);
+    } else if (changed.equals(reservation) && next(() -> HELD) instanceof SnapshotTaker.Taken it) {
+      it.view().withdraw();
+    }
+  }
+
+  void applied(LogPosition position) {
+    if (reservation != null && position.index() >= reservation.index().join()) {
+      reservation.reached().complete(true);
+    }
+  }
+
+  /** Tells whether an entry would end the state that a reservation wants. */
+  boolean mustKeepBefore(LogEntry entry) {
+    return reservation != null && entry.index() == reservation.index().join() + 1 && kept == null;
+  }
+
+  void keep(SnapshotTaker.Command answer) {
+    kept = answer;
+  }
+
+  /** Ends any reservation, and returns the answer that was kept for it, or else a fresh answer. */
+  SnapshotTaker.Command next(Supplier<SnapshotTaker.Command> fresh) {
+    SnapshotTaker.Command answer = kept == null ? fresh.get() : kept;
+    kept = null;
+    reservation = null;
+    return answer;
   }
 
   /** Closes a view that still waits to be written. */

@@ -54,6 +54,7 @@ import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.internal.commands.snapshot.RestoreOutcome;
 import org.raftactors.internal.commands.snapshot.SnapshotEvent;
+import org.raftactors.internal.commands.snapshot.SnapshotTaker;
 import org.raftactors.internal.commands.snapshot.UnusableSnapshotException;
 import org.raftactors.internal.core.ApplyBatch;
 import org.raftactors.internal.core.Round;
@@ -285,7 +286,9 @@ public final class StateMachineHost<C, Q, R> {
     } else if (message instanceof HostMessage.Attach attach) {
       source.attach(attach.taker(), attach.policy());
     } else if (message instanceof HostMessage.TakeView take) {
-      onTakeView(take);
+      take.replyTo().tell(views.next(() -> view(take.anyway())));
+    } else if (message instanceof HostMessage.Follow follow) {
+      views.follow(follow.reservation(), position);
     } else if (message instanceof HostMessage.Saved saved) {
       source.saved(saved.sizeBytes());
       facts.askSize(stateMachine);
@@ -379,6 +382,7 @@ public final class StateMachineHost<C, Q, R> {
         if (produced.isFull()) {
           endBatch(machine, batch, count);
         }
+        keepViewBefore(machine, batch, count);
         LogEntry entry = entries.get(count);
         Object waiter = batch.waiters()[count];
         Applied<R> result = apply(machine, context.at(entry), entry, waiter);
@@ -459,6 +463,7 @@ public final class StateMachineHost<C, Q, R> {
   private void reshape(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     LogEntry entry = batch.entries().get(0);
     Attachment attachment = Attachment.of(entry);
+    keepViewBefore(machine, batch, 0);
     duties.stop();
     if (attachment == null || attachment instanceof Attachment.Seal) {
       pass(entry);
@@ -587,6 +592,7 @@ public final class StateMachineHost<C, Q, R> {
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
     duties.batchEnded();
+    views.applied(position);
   }
 
   private void holdChanged() {
@@ -634,14 +640,21 @@ public final class StateMachineHost<C, Q, R> {
     }
   }
 
-  private void onTakeView(HostMessage.TakeView message) {
+  private SnapshotTaker.Command view(boolean anyway) {
     StateMachine<C, Q, R> machine = blocked ? null : stateMachine;
     if (!reshaper.allowsSnapshot()) {
-      message.replyTo().tell(HostViews.HELD);
-    } else if (machine != null && position.index() > 0 && isUnchecked()) {
-      message.replyTo().tell(HostViews.UNCHECKED);
-    } else {
-      message.replyTo().tell(views.take(machine, hosted.state(), position, message.anyway()));
+      return HostViews.HELD;
+    }
+    return machine != null && position.index() > 0 && isUnchecked()
+        ? HostViews.UNCHECKED
+        : views.take(machine, hosted.state(), position, anyway);
+  }
+
+  /** Takes the view that a reservation wants before the entry at a place of a batch, if any. */
+  private void keepViewBefore(StateMachine<C, Q, R> machine, ApplyBatch batch, int place) {
+    if (views.mustKeepBefore(batch.entries().get(place))) {
+      endBatch(machine, batch, place);
+      views.keep(view(false));
     }
   }
 
@@ -690,6 +703,7 @@ public final class StateMachineHost<C, Q, R> {
       blocked = false;
       hosted.installed(state.hosted(), position.index());
       source.restored(state.snapshot());
+      views.applied(position);
       facts.tellRange(state.machine(), hosted.state());
       digests.startAt(position.index(), hosted.state().writes());
       fenceApplied();

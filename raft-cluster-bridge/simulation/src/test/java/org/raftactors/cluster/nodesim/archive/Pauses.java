@@ -34,7 +34,7 @@ final class Pauses {
             });
   }
 
-  /** Runs an action once, when an archiver next asks another node to pause. */
+  /** Runs an action once, when an archiver or a backup next asks another node to pause. */
   void atTheNext(Runnable action) {
     waiting.add(action);
   }
@@ -45,7 +45,7 @@ final class Pauses {
       waiting.clear();
     } else if (message instanceof ArchiveMessage.News news) {
       lastNews = news + " at " + Duration.ofNanos(world.now());
-    } else if (message instanceof ArchiveMessage.Resume) {
+    } else if (message instanceof ArchiveMessage.Resume resume && resume.targets().isEmpty()) {
       for (Machine machine : machines) {
         if (machine.isUp() && machine.process().isStarted()) {
           maps.putIfAbsent(

@@ -240,7 +240,8 @@ final class Restores {
   /** A backup must have exactly the writes of its table, which {@link Points} has judged. */
   private Backup judge(ClusterHistory history, StoredTable point, byte[] bytes) throws IOException {
     world.count("archive: point restored");
-    Backup backup = new Backup(bytes, new TreeMap<>(), new Books());
+    Backup backup =
+        new Backup(bytes, new TreeMap<>(), new Books(), BackupSnapshots.isEven(fileOf(bytes)));
     BackupFile.read(
         fileOf(bytes),
         (header, state) -> {

@@ -7,6 +7,12 @@ import org.raftactors.cluster.nodesim.schedule.Occasion;
 public enum BackupAction implements Action {
   BACKUP;
 
+  /** Decides whether backups amid payments are uneven, which is otherwise drawn for each. */
+  public static final String OLDER = "simulation.older-backups";
+
+  /** Counts the even backups that have a message on its way. */
+  public static final String AMID_TRANSFERS = "backup shows one instant amid transfers";
+
   @Override
   public boolean perform(Occasion on) {
     if (on.site().serving().isEmpty()) {

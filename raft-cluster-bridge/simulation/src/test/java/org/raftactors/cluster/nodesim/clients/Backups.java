@@ -13,16 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.runtime.state.LevelGate;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.money.Books;
+import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.internal.commands.backup.BackupFile;
+import org.raftactors.internal.commands.backup.BackupSnapshots;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /**
  * Takes backups, and judges them. A node may give a backup up. A finished backup must be undamaged,
- * hold each key once, and hold all writes that were acknowledged before it began.
+ * hold each key once, and hold all writes that were acknowledged before it began. Unless it is
+ * taken as beside nodes of release 0.8.0, it must show one instant, and so lack no money.
  */
 final class Backups {
 
@@ -36,17 +42,23 @@ final class Backups {
     this.calls = calls;
   }
 
-  /** Takes a backup through a node, pausing after each read, and tells whether it was finished. */
-  CompletableFuture<Boolean> take(NodeProcess at, Duration pause) {
+  /**
+   * Takes a backup through a node, pausing after each read, and tells whether it was finished.
+   *
+   * @param isOlder true for the uneven backup that release 0.8.0 would take
+   */
+  CompletableFuture<Boolean> take(NodeProcess at, Duration pause, boolean isOlder) {
+    boolean mustBeEven = !isOlder && at.state().isEven();
     used = true;
     List<String> acknowledged = calls.chronicle.acknowledgedEntries();
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
     calls.judge(
         at.process()
-            .callBlocking(() -> download(at, pause))
+            .callBlocking(() -> download(at, pause, isOlder))
             .thenApplyAsync(bytes -> bytes, at.process()),
         bytes ->
-            finished.complete(check("the backup through " + at.process(), bytes, acknowledged)));
+            finished.complete(
+                check("the backup through " + at.process(), bytes, acknowledged, mustBeEven)));
     return finished;
   }
 
@@ -69,7 +81,7 @@ final class Backups {
       calls.world.runFor(Duration.ofSeconds(1));
       NodeProcess at = calls.anyNode();
       if (at != null) {
-        CompletableFuture<Boolean> backup = take(at, Duration.ZERO);
+        CompletableFuture<Boolean> backup = take(at, Duration.ZERO, false);
         calls.world.runUntil(() -> backup.isDone() || !at.process().isAlive(), Progress.PATIENCE);
         owed = !backup.getNow(false);
       }
@@ -81,8 +93,23 @@ final class Backups {
     return finishedBackups.get(finishedBackups.size() - 1);
   }
 
-  private static byte[] download(NodeProcess at, Duration pause) {
-    try (InputStream stream = at.node().backup(WITHIN)) {
+  /** The node takes all nodes for older nodes just while it decides on the kind of backup. */
+  private static InputStream begin(NodeProcess at, boolean isOlder) {
+    LevelGate levels = at.state().levels();
+    Map<NodeId, Integer> heard = new TreeMap<>();
+    at.state().map().nodes().stream()
+        .filter(node -> isOlder && levels.wasHeard(node.id()))
+        .forEach(node -> heard.put(node.id(), levels.level(node)));
+    heard.keySet().forEach(node -> levels.heard(node, FormatLevel.BASE));
+    try {
+      return at.node().backup(WITHIN);
+    } finally {
+      heard.forEach(levels::heard);
+    }
+  }
+
+  private static byte[] download(NodeProcess at, Duration pause, boolean isOlder) {
+    try (InputStream stream = begin(at, isOlder)) {
       ByteArrayOutputStream all = new ByteArrayOutputStream();
       byte[] part = new byte[1 << 16];
       for (int count = stream.read(part); count >= 0; count = stream.read(part)) {
@@ -97,7 +124,9 @@ final class Backups {
     }
   }
 
-  private boolean check(String backup, byte[] bytes, List<String> acknowledged) {
+  private boolean check(
+      String backup, byte[] bytes, List<String> acknowledged, boolean mustBeEven) {
+    boolean isEven;
     Map<String, String> values = new TreeMap<>();
     Books books = new Books();
     try {
@@ -109,6 +138,7 @@ final class Backups {
             add(backup, Ledger.read(new ByteArrayInputStream(all)), values);
             books.add(all);
           });
+      isEven = BackupSnapshots.isEven(file);
     } catch (IOException e) {
       if (!String.valueOf(e.getMessage()).contains("it was given up")) {
         calls.world.fail("durability", backup + " is damaged: " + e);
@@ -118,7 +148,14 @@ final class Backups {
       return false;
     }
     calls.world.count("backup finished");
-    finishedBackups.add(new Backup(bytes, values, books));
+    finishedBackups.add(new Backup(bytes, values, books, isEven));
+    if ((isEven || mustBeEven) && !books.misfits().isEmpty()) {
+      calls.world.fail(Money.JUDGE, backup + " makes or loses money in " + books.misfits());
+    } else if (mustBeEven && !isEven) {
+      calls.world.fail("durability", backup + " is not marked as even");
+    } else if (isEven && books.hasWaitingMessages()) {
+      calls.world.count(BackupAction.AMID_TRANSFERS);
+    }
     for (String entry : acknowledged) {
       String result = calls.chronicle.resultOf(entry);
       if (values.values().stream().noneMatch(value -> value.startsWith(result))) {

@@ -169,11 +169,17 @@ public final class Clients {
     return payments;
   }
 
-  /** Amid payments, a backup is read slowly, so that it often has only one side of a message. */
+  /**
+   * Amid payments, a backup is read slowly, so that an older one often has only one side of a
+   * message.
+   */
   void takeBackup(NodeProcess through) {
     payments.ifPresent(each -> each.surge(false));
     var unused =
-        backups.take(through, payments.map(Payments::pauseInBackups).orElse(Duration.ZERO));
+        backups.take(
+            through,
+            payments.map(Payments::pauseInBackups).orElse(Duration.ZERO),
+            payments.filter(Payments::wantsAnOlderBackup).isPresent());
   }
 
   /** Takes a backup. The cluster must have healed. */

@@ -10,6 +10,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
@@ -30,7 +31,10 @@ public final class Payments {
   /** Decides whether targets refuse messages, which is otherwise drawn for each cluster. */
   public static final String REFUSALS = "simulation.refused-messages";
 
-  /** The milliseconds between two reads of a backup, which make its partitions differ in age. */
+  /**
+   * The milliseconds between two reads of a backup, which make the partitions of an older one
+   * differ in age.
+   */
   public static final String BACKUP_PAUSE = "simulation.pause-in-backups";
 
   private static final Duration SURGE = Duration.ofMillis(300);
@@ -66,6 +70,8 @@ public final class Payments {
         site.shape().settings().containsKey(Spills.SETTING)
             || Recording.isIn(site.shape().settings());
     Recording.quietTime(site.shape().settings()).ifPresent(any -> money.expectForgetting());
+    money.expectHolds(
+        Recording.isIn(site.shape().settings()), Application.namesKeys(site.shape().settings()));
     this.operator = new PairOperator(calls, this);
     this.retries =
         Optional.of(site.shape().settings())
@@ -86,6 +92,11 @@ public final class Payments {
 
   Duration pauseInBackups() {
     return Duration.ofMillis((int) site.shape().settings().getOrDefault(BACKUP_PAUSE, 50));
+  }
+
+  boolean wantsAnOlderBackup() {
+    boolean drawn = calls.world.random("age of a backup at " + calls.world.now()).nextBoolean();
+    return (boolean) site.shape().settings().getOrDefault(BackupAction.OLDER, drawn);
   }
 
   void load(boolean on) {

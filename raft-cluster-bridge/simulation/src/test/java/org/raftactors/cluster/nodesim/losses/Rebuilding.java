@@ -115,6 +115,9 @@ final class Rebuilding {
     }
     if (!backups.isEmpty()) {
       Backup newest = backups.get(backups.size() - 1);
+      if (newest.isEven()) {
+        after.chronicle().money().expectEvenRestore();
+      }
       after.beginWith(newest.values(), newest.books());
       restore(withDrawnLevel(backups.stream().map(Backup::bytes).toList()));
     }

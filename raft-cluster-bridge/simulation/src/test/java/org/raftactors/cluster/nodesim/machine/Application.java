@@ -23,6 +23,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.BadCommand;
 import org.raftactors.testkit.internal.actors.SlicedTask;
 
@@ -130,10 +131,14 @@ public final class Application {
         machine.settings().containsKey(CODEC_SETTING)
             ? new Codecs<>(commands, text, text)
             : Ledger.CODECS;
-    // A leader can blame the key of a request only if the codec names it.
-    return machine.settings().containsKey(BadCommand.SETTING)
+    return namesKeys(machine.settings())
         ? codecs.withKeys(command -> command.split(" ", 2)[0])
         : codecs;
+  }
+
+  /** A leader can blame or hold the key of a plain request only if the codec names it. */
+  public static boolean namesKeys(Map<String, Object> settings) {
+    return settings.containsKey(BadCommand.SETTING) || settings.containsKey(BackupAction.OLDER);
   }
 
   /** The clients' streams share the codec, and their judge demands every command. */

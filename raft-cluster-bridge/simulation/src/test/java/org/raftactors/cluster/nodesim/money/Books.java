@@ -185,6 +185,10 @@ public final class Books {
     return pairs.keySet().stream().filter(name -> !pairs.get(name).fit()).toList();
   }
 
+  public boolean hasWaitingMessages() {
+    return pairs.values().stream().anyMatch(numbers -> !numbers.waiting.isEmpty());
+  }
+
   boolean hasCall(Order call) {
     return calls.stream().anyMatch(each -> each.contains(call.toString()));
   }

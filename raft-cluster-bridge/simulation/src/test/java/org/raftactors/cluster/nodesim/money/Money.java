@@ -45,6 +45,8 @@ public final class Money {
   private long cents;
 
   private boolean forgets;
+  private boolean namesKeys;
+  private boolean records;
   private boolean isRestoredEvenly;
   private boolean doubtsOldMessages;
   private long inheritedFloor = Long.MIN_VALUE;
@@ -118,6 +120,13 @@ public final class Money {
           pairs.put(name, new Pair(world, name, numbers, applied, rules()));
           world.count("money: inherited pair " + (numbers.fit() ? "fits" : "does not fit"));
         });
+    // The messages to a held account wait, as those to a suspended account do.
+    for (Pair misfit : pairs().stream().filter(it -> records && it.awaitsRepair()).toList()) {
+      for (String account : List.of(misfit.from(), misfit.to())) {
+        (Bank.MAIN_ACCOUNTS.contains(account) ? Bank.MAIN_ACCOUNTS : Bank.SECOND_ACCOUNTS)
+            .forEach(from -> pair(from, account).held());
+      }
+    }
     cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
     parent.demandDueMessagesIn(books);
     ids.beginWith(books, parent.ids);
@@ -181,12 +190,30 @@ public final class Money {
         || !order.id().startsWith(cluster)
         || !booking.sender().isEmpty()) {
       world.fail(JUDGE, machine + " has booked " + booking + ", which no caller has wanted");
+    } else if (namesKeys && isHeld(order.account())) {
+      world.fail(JUDGE, machine + " has booked " + booking + " before the repair of its pairs");
     } else if (order.kind() == Order.Kind.DEPOSIT) {
       cents += order.cents();
     }
     if (!booking.sent().isEmpty()) {
       pair(order.account(), Order.parse(booking.sent()).account()).sent(booking);
     }
+  }
+
+  private boolean isHeld(String account) {
+    return pairs.values().stream()
+        .anyMatch(it -> it.awaitsRepair() && List.of(it.from(), it.to()).contains(account));
+  }
+
+  /**
+   * Notes what leaders can hold after an uneven restore.
+   *
+   * @param messages true if they record
+   * @param commands true if they know the key of each command
+   */
+  public void expectHolds(boolean messages, boolean commands) {
+    records = messages;
+    namesKeys = commands;
   }
 
   /** Judges a definite answer to a caller. */

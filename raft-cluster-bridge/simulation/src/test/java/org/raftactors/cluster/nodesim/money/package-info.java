@@ -24,7 +24,7 @@
  * no marks, unless these have the time of a clock that was ahead ({@code EndedKeys}). The lasting
  * accounts must keep their marks.
  *
- * <p>A message may stall as too old only after the restore of an ordinary backup or a recovery. The
+ * <p>A message may stall as too old only after the restore of an uneven backup or a recovery. The
  * operator then looks into the target's bookings, and drops or confirms the message. The operator
  * drops no message of a short-lived account by mistake.
  */

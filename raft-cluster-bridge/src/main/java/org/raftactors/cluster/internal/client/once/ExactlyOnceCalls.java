@@ -49,6 +49,7 @@ final class ExactlyOnceCalls implements Listener<ExactlyOnceCall> {
       Set.of(
           RejectCause.COMMAND_FAILED,
           RejectCause.KEY_SUSPENDED,
+          RejectCause.MESSAGES_DIFFER,
           RejectCause.KEY_NOT_OWNED,
           RejectCause.REQUEST_EXPIRED,
           RejectCause.MESSAGE_TOO_LARGE);

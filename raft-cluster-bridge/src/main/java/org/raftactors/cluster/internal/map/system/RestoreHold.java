@@ -20,6 +20,9 @@ public record RestoreHold(String cluster, ClusterMap map) {
   /** Has the cluster's id and the time. Its beginning lets every format level store it. */
   private static final String RESUMED = ClusterMap.APPLICATION + "raft-actors.resumed";
 
+  /** Has the cluster's id once an audit has found that all pairs fit. */
+  private static final String AUDITED = ClusterMap.APPLICATION + "raft-actors.audited";
+
   private static final Pattern BEGINS_HELD = Pattern.compile("(.{8}-.{4}-.{4}-f|recovered-0{8}).*");
 
   /** The place of a UUID's variant, which is 8, 9, a or b in a random UUID. */
@@ -38,6 +41,18 @@ public record RestoreHold(String cluster, ClusterMap map) {
   /** Tells whether projections, leader work, the log archive and periodic backups must wait. */
   public boolean holdsWork() {
     return holdsCalls() && BEGINS_HELD.matcher(cluster).matches();
+  }
+
+  /** Tells whether an uneven cluster may have pairs that do not fit, and so must audit first. */
+  public boolean awaitsAudit() {
+    return !cluster.equals(map.settings().get(AUDITED)) && BEGINS_HELD.matcher(cluster).matches();
+  }
+
+  /** Returns the command after which no write waits for an audit, if the map lacks it. */
+  public Optional<SystemCommand> endOfAudits() {
+    return awaitsAudit()
+        ? Optional.of(new SystemCommand.PutSetting(map.version(), AUDITED, cluster))
+        : Optional.empty();
   }
 
   /** Tells whether calls must wait. */

@@ -1,15 +1,23 @@
 package org.raftactors.cluster.internal.operations.archive;
 
+import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.internal.operations.backup.LendingMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.commands.archive.LogEnd;
 import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.core.log.SnapshotBase;
+import org.raftactors.internal.core.membership.ConfigurationFormat;
 
-/** Messages between the archiver and the nodes. They are sent only from format level 5 on. */
+/**
+ * Messages between the nodes and the archiver, or a node that takes a backup. Those of a backup are
+ * sent only to nodes that read format level 9.
+ */
 public sealed interface ArchiveMessage {
 
   /** A message that the agent of a node takes. */
@@ -20,14 +28,83 @@ public sealed interface ArchiveMessage {
     INSTANCE
   }
 
-  /** Asks a node to close its gate, for at most the given time. */
-  record Pause(long longestMillis, ActorRef<Paused> replyTo) implements Request {}
+  /**
+   * Asks a node to close its gate, for at most the given time.
+   *
+   * @param forBackup false for a restore point. Release 0.8.0 leaves it out
+   */
+  record Pause(long longestMillis, boolean forBackup, ActorRef<Paused> replyTo)
+      implements Request {}
 
-  /** Names the node's pause, or {@link WriteGate#NO_PAUSE}. */
-  record Paused(long number) implements ArchiveMessage {}
+  /**
+   * Names the node's pause, or {@link WriteGate#NO_PAUSE}.
+   *
+   * @param ends only for a backup. Release 0.8.0 leaves it out
+   */
+  record Paused(long number, Optional<Ends> ends) implements ArchiveMessage {}
 
-  /** Asks a node to open its gate, and whether the pause with this number has lasted. */
-  record Resume(long number, ActorRef<Ends> replyTo) implements Request {}
+  /**
+   * Asks a node to open its gate, and whether the pause with this number has lasted.
+   *
+   * @param targets only for a backup. Release 0.8.0 leaves it out
+   */
+  record Resume(long number, Optional<Targets> targets, ActorRef<Ends> replyTo)
+      implements Request {}
+
+  /** The indexes of a node's snapshots for a backup, in the order of {@link Keep#partitions}. */
+  record Targets(long backup, List<Long> indexes) {}
+
+  /**
+   * Has a node reserve replicas for a backup, and is repeated for as long as that needs them.
+   *
+   * @param partitions empty once the node has answered
+   */
+  record Keep(long backup, List<Long> partitions, ActorRef<Kept> replyTo) implements Request {}
+
+  /**
+   * How far a node is with its snapshots for a backup.
+   *
+   * @param pending the replicas that are not reserved yet, or after the pause have no snapshot yet
+   * @param heads of all snapshots once they are stored, in the order of {@link Keep#partitions}
+   * @param partition the partition that has the problem, or 0 for all of them
+   * @param problem empty if there is none
+   * @param lasting true if another attempt is of no use, on any node
+   */
+  record Kept(
+      int pending,
+      List<Head> heads,
+      Optional<ActorRef<LendingMessage>> lender,
+      long partition,
+      String problem,
+      boolean lasting)
+      implements ArchiveMessage {
+
+    static Kept failed(long partition, String problem, boolean lasting) {
+      return new Kept(0, List.of(), Optional.empty(), partition, problem, lasting);
+    }
+  }
+
+  /** The last entry of a snapshot, and the encoded configuration there. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record Head(long index, long term, byte[] configuration) {
+
+    static Head of(SnapshotBase base) {
+      LogPosition last = base.position();
+      return new Head(last.index(), last.term(), ConfigurationFormat.write(base.configuration()));
+    }
+
+    SnapshotBase base() {
+      return new SnapshotBase(
+          new LogPosition(index, term), ConfigurationFormat.read(ByteBuffer.wrap(configuration)));
+    }
+
+    long mostBytes() {
+      return 64L + configuration.length;
+    }
+  }
+
+  /** Lets a node give up its snapshots for a backup. */
+  record Release(long backup) implements Request {}
 
   /**
    * What the archiver tells all nodes after each round, and after each failure of the store.

@@ -137,7 +137,9 @@ final class Archiver implements LogCopy.Sink {
       Duration limit = settings.pauseLimit(slowRoundsLeft > 0);
       demands.beginRound();
       Pausing.Result paused =
-          node.join(new Pausing(node.system(), limit, node.isAnyStopping()).run(node.agents()));
+          node.join(
+              new Pausing(node.system(), limit, node.isAnyStopping(), Optional.empty())
+                  .run(node.agents()));
       Optional<String> obstacle = archive(before, paused);
       slowRoundsLeft = Math.max(0, slowRoundsLeft - 1);
       if (obstacle.isPresent() && lines.find(paused.cut()::cameTooLate).isPresent()) {

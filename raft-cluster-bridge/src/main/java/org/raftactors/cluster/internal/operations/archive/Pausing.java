@@ -3,8 +3,11 @@ package org.raftactors.cluster.internal.operations.archive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
@@ -17,8 +20,21 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  *
  * @param isHurried true while nodes stop, so that a last point does not wait for those that are
  *     gone
+ * @param backup empty for a restore point
  */
-record Pausing(ActorSystem<?> system, Duration maxPause, boolean isHurried) {
+record Pausing(
+    ActorSystem<?> system, Duration maxPause, boolean isHurried, Optional<Backup> backup) {
+
+  /**
+   * A backup needs its targets before any node resumes.
+   *
+   * @param indexes gives those for the node at a place of the list, from the log ends that the
+   *     nodes have named as they paused
+   */
+  record Backup(long id, BiFunction<Cut, Integer, List<Long>> indexes) {}
+
+  private static final ArchiveMessage.Paused SILENT =
+      new ArchiveMessage.Paused(WriteGate.NO_PAUSE, Optional.empty());
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -28,19 +44,21 @@ record Pausing(ActorSystem<?> system, Duration maxPause, boolean isHurried) {
   /** Never fails: a node that does not answer is left out. */
   CompletionStage<Result> run(List<ActorRef<ArchiveMessage.Request>> nodes) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
-    List<CompletableFuture<Long>> pauses = nodes.stream().map(this::pause).toList();
+    List<CompletableFuture<ArchiveMessage.Paused>> pauses =
+        nodes.stream().map(this::pause).toList();
     return process
         .completeOnTimeout(all(pauses).thenApply(done -> true), false, maxPause.dividedBy(2))
         .thenCompose(
             complete -> {
               // All numbers are taken before any node resumes. A later answer must not count.
-              List<Long> numbers =
-                  pauses.stream().map(each -> each.getNow(WriteGate.NO_PAUSE)).toList();
+              List<ArchiveMessage.Paused> paused =
+                  pauses.stream().map(each -> each.getNow(SILENT)).toList();
+              IntFunction<Optional<ArchiveMessage.Targets>> targets = targets(paused);
               long millis = process.currentTimeMillis();
               long nanos = process.nanoTime();
               List<CompletableFuture<WriteGate.Opened>> answers = new ArrayList<>();
               for (int i = 0; i < nodes.size(); i++) {
-                answers.add(resume(nodes.get(i), numbers.get(i)));
+                answers.add(resume(nodes.get(i), paused.get(i).number(), targets.apply(i)));
               }
               return all(answers)
                   .thenApplyAsync(
@@ -53,21 +71,35 @@ record Pausing(ActorSystem<?> system, Duration maxPause, boolean isHurried) {
             });
   }
 
-  private CompletableFuture<Long> pause(ActorRef<ArchiveMessage.Request> node) {
+  private IntFunction<Optional<ArchiveMessage.Targets>> targets(
+      List<ArchiveMessage.Paused> paused) {
+    Cut early =
+        new Cut(
+            paused.stream()
+                .flatMap(each -> each.ends().stream())
+                .map(ends -> new WriteGate.Opened(ends.unbroken(), ends.decode()))
+                .toList());
+    return place ->
+        backup.map(it -> new ArchiveMessage.Targets(it.id, it.indexes.apply(early, place)));
+  }
+
+  private CompletableFuture<ArchiveMessage.Paused> pause(ActorRef<ArchiveMessage.Request> node) {
     return DirectAsk.<ArchiveMessage.Request, ArchiveMessage.Paused>stage(
             node,
-            replyTo -> new ArchiveMessage.Pause(maxPause.toMillis(), replyTo),
+            replyTo -> new ArchiveMessage.Pause(maxPause.toMillis(), backup.isPresent(), replyTo),
             PATIENCE,
             system)
-        .handle((paused, failure) -> paused == null ? WriteGate.NO_PAUSE : paused.number())
+        .exceptionally(failure -> SILENT)
         .toCompletableFuture();
   }
 
   private CompletableFuture<WriteGate.Opened> resume(
-      ActorRef<ArchiveMessage.Request> node, long number) {
+      ActorRef<ArchiveMessage.Request> node,
+      long number,
+      Optional<ArchiveMessage.Targets> targets) {
     return DirectAsk.<ArchiveMessage.Request, ArchiveMessage.Ends>stage(
             node,
-            replyTo -> new ArchiveMessage.Resume(number, replyTo),
+            replyTo -> new ArchiveMessage.Resume(number, targets, replyTo),
             isHurried && number == WriteGate.NO_PAUSE ? maxPause : PATIENCE,
             system)
         .thenApply(ends -> new WriteGate.Opened(ends.unbroken(), ends.decode()))

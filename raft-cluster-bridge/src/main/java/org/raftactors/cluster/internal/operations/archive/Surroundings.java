@@ -13,6 +13,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedNode;
+import org.raftactors.cluster.internal.operations.backup.OwnSnapshots;
 import org.raftactors.cluster.internal.operations.backup.SnapshotFetcher;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
@@ -35,6 +36,7 @@ public record Surroundings(
     NodeState state,
     Addresses addresses,
     MapChanges changes,
+    OwnSnapshots ownSnapshots,
     Supplier<SnapshotFetcher> snapshots) {
 
   ProcessEnvironment process() {

@@ -24,6 +24,9 @@
  *       the points.
  * </ol>
  *
+ * <p>A backup uses the same pause and the same rules, whether or not the archive is on. It takes
+ * snapshots at the targets, and reads no log ({@code BackupCut}).
+ *
  * <p>Each segment names its predecessor, and the <i>chain</i> ends at the whole segment with the
  * highest term of the system partition ({@code Chain}). So a deposed archiver and a repeated upload
  * do no harm. A new archiver continues from the newest table.

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.operations.backup;
 
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * refused loan and of a backup's stream carry only a text, so each failure has a marker in that
  * text. The markers are part of the protocol, and must not be reworded.
  */
-enum BackupFailure {
+public enum BackupFailure {
   /** The replica is in a long call, which may still end. */
   STALLED(
       "its state machine has not returned from a call for"
@@ -26,16 +25,11 @@ enum BackupFailure {
     this.marker = marker;
   }
 
-  String marker() {
+  public String marker() {
     return marker;
   }
 
-  boolean isIn(@Nullable String text) {
+  public boolean isIn(@Nullable String text) {
     return text != null && text.contains(marker);
-  }
-
-  /** Counts the markers in a text that joins the failures of several nodes. */
-  int countIn(String text) {
-    return text.split(Pattern.quote(marker), -1).length - 1;
   }
 }

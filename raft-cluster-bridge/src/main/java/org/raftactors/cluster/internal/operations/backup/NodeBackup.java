@@ -4,17 +4,22 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
@@ -27,27 +32,41 @@ import org.raftactors.internal.commands.backup.BackupSelection;
 import org.raftactors.internal.commands.backup.BackupStream;
 import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
 import org.raftactors.internal.commands.snapshot.SnapshotLimits;
-import org.raftactors.internal.core.membership.Fence;
-import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
-import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
- * The cluster as it is backed up from one node: by snapshots that its own replicas take, and by
- * copies of those that other nodes take where it has none. Splits and merges go on meanwhile: see
- * {@link Coverage}. Nothing of it is durable, and each step follows the one before.
+ * The backup of the cluster that one node streams. Its snapshots show one instant, and are all
+ * stored before the first is read. If one of them is lost meanwhile, the backup goes on with those
+ * of a later instant, which supersede the others in the file. Nothing of it is durable, and each
+ * step follows the one before.
  *
- * <p>A backup during which the format level rises is given up, because its header would let a
- * release in that cannot read it. Below the newest level, the level is therefore confirmed with the
- * system partition after the last snapshot.
+ * <p>While nodes of release 0.8.0 keep a partition from the majority that a cut needs, the backup
+ * is what those nodes would take. Each partition is then as of its own moment, and the backup is
+ * not marked as even.
+ *
+ * <p>A backup is given up if the format level rises before its last snapshot's moment, because its
+ * header would let a release in that cannot read it.
  */
 public final class NodeBackup implements BackupSelection {
 
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final int MOST_SETS = 4;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Attempts that splits and merges may make useless, beyond one for each partition. */
-  private static final int MOST_IN_VAIN = 100;
+  /** Gives the snapshots of all partitions as of one instant. */
+  public interface Cuts {
+
+    /**
+     * Chooses an instant after this call.
+     *
+     * @param confirmed gives a map with all changes that were decided before it was asked
+     * @param within longest time for writing the snapshot of a partition
+     */
+    CompletionStage<SnapshotSet> take(
+        Supplier<CompletionStage<ClusterMap>> confirmed,
+        Duration within,
+        BooleanSupplier cancelled);
+  }
 
   /**
    * The cluster around the node.
@@ -56,6 +75,7 @@ public final class NodeBackup implements BackupSelection {
    * @param clusterId id of the cluster
    * @param map its present map, which may change while the backup is made
    * @param present tells which nodes are heard
+   * @param older tells which nodes were heard with release 0.8.0, and so take no part in a cut
    * @param lenders finds the {@link SnapshotLender} of another node
    */
   public record Cluster(
@@ -63,13 +83,14 @@ public final class NodeBackup implements BackupSelection {
       String clusterId,
       Supplier<ClusterMap> map,
       Predicate<NodeId> present,
+      Predicate<NodeId> older,
       Function<NodeId, ActorRef<LendingMessage>> lenders) {
 
     /**
      * The nodes that have a replica of a partition and are heard, the best first: one that counts
      * in quorums, on this node. While replicas move, the oldest is sure to have the state.
      */
-    List<NodeId> holders(PartitionId partition) {
+    public List<NodeId> holders(PartitionId partition) {
       MappedPartition found = map.get().partition(partition);
       if (found == null) {
         return List.of();
@@ -89,46 +110,51 @@ public final class NodeBackup implements BackupSelection {
   private final ProcessEnvironment process;
   private final Cluster cluster;
   private final SnapshotFetcher snapshots;
-  private final Duration within;
+  private final Cuts cuts;
   private final Supplier<CompletionStage<ClusterMap>> confirmed;
   private final int level;
-  private final CompletionStage<Coverage> covered;
-  private final Executor blocking;
-  private List<PartitionId> ofApplications;
-  private int attempts;
+  private final boolean hasOneInstant;
+  private final boolean isClusterEven;
+  private ClusterMap map;
+  private Iterator<MappedPartition> left = Collections.emptyIterator();
+  private int sets;
+  private volatile @Nullable SnapshotSet set;
   private volatile boolean closed;
 
   /**
    * Does not begin yet.
    *
-   * @param settings of the snapshots on this node
-   * @param cluster that is backed up
    * @param level the format level that the header is to record
+   * @param isClusterEven false if a restore or a recovery has made the cluster from several moments
    * @param confirmed gives a map with all changes that were decided before it was asked
-   * @param own snapshots of the replicas on this node
-   * @param within longest time for writing the snapshot of a partition
    */
-  public NodeBackup(
-      ActorSystem<?> system,
-      SnapshotSettings settings,
-      Cluster cluster,
+  NodeBackup(
+      SnapshotFetcher snapshots,
+      Cuts cuts,
       int level,
-      Supplier<CompletionStage<ClusterMap>> confirmed,
-      SnapshotLender.Snapshots own,
-      Duration within) {
-    this.process = ProcessEnvironment.of(system);
-    this.cluster = cluster;
-    this.snapshots = new SnapshotFetcher(system, settings, cluster, own, within, true);
-    this.within = within;
+      boolean isClusterEven,
+      Supplier<CompletionStage<ClusterMap>> confirmed) {
+    this.process = ProcessEnvironment.of(snapshots.system());
+    this.cluster = snapshots.cluster();
+    this.snapshots = snapshots;
+    this.cuts = cuts;
     this.confirmed = confirmed;
     this.level = level;
-    this.covered = confirmed.get().thenApply(Coverage::new);
-    this.blocking = SnapshotLimits.get(system).blocking();
-    this.ofApplications =
-        cluster.map().get().partitions().all().stream()
-            .filter(each -> each.part().isPresent())
-            .map(MappedPartition::id)
-            .toList();
+    this.isClusterEven = isClusterEven;
+    this.map = cluster.map().get();
+    this.hasOneInstant = partitions().noneMatch(this::needsOlderNodes);
+  }
+
+  private boolean needsOlderNodes(MappedPartition partition) {
+    return hasMajority(partition, cluster.present())
+        && !hasMajority(partition, cluster.present().and(cluster.older().negate()));
+  }
+
+  /** Tells whether some nodes have most of the voters of a partition. */
+  public static boolean hasMajority(MappedPartition partition, Predicate<NodeId> nodes) {
+    List<MappedReplica> voters =
+        partition.replicas().stream().filter(it -> it.role() == ReplicaRole.VOTER).toList();
+    return 2 * voters.stream().map(MappedReplica::node).filter(nodes).count() > voters.size();
   }
 
   /** Describes a partition for the layout of a backup. */
@@ -150,8 +176,14 @@ public final class NodeBackup implements BackupSelection {
       public void close() throws IOException {
         closed = true;
         super.close();
+        release();
       }
     };
+  }
+
+  private void release() {
+    Optional.ofNullable(set).ifPresent(SnapshotSet::release);
+    set = null;
   }
 
   @Override
@@ -161,7 +193,7 @@ public final class NodeBackup implements BackupSelection {
 
   @Override
   public int initialPartitions() {
-    return cluster.map().get().initialPartitions();
+    return map.initialPartitions();
   }
 
   @Override
@@ -176,59 +208,77 @@ public final class NodeBackup implements BackupSelection {
   }
 
   @Override
+  public boolean isEven() {
+    return hasOneInstant && isClusterEven;
+  }
+
+  /** Returns the partitions with a range in the order of their positions, and then the others. */
+  private Stream<MappedPartition> partitions() {
+    return map.partitions().all().stream()
+        .filter(each -> !each.isRetired())
+        .sorted(
+            Comparator.comparing((MappedPartition each) -> each.range().isEmpty())
+                .thenComparing(each -> member(each).first(), Long::compareUnsigned));
+  }
+
+  @Override
   public List<PartitionId> ofApplications() {
-    return ofApplications;
+    return partitions().filter(each -> each.part().isPresent()).map(MappedPartition::id).toList();
   }
 
   @Override
   public Optional<BackupLayout> layout() {
-    return Optional.of(covered.toCompletableFuture().join().layout(cluster.map().get()));
+    List<BackupLayout.Member> members = partitions().map(NodeBackup::member).toList();
+    return Optional.of(new BackupLayout(map.initialPartitions(), map.lastPartition(), members));
   }
 
   @Override
   public CompletionStage<Optional<Taken>> next() {
-    return covered.thenCompose(this::attempt);
-  }
-
-  private CompletionStage<Optional<Taken>> attempt(Coverage coverage) {
-    ClusterMap map = cluster.map().get();
-    MappedPartition partition = coverage.next(map).orElse(null);
-    if (map.level() > level) {
-      return overtaken(map);
-    } else if (partition == null) {
-      ofApplications = coverage.ofApplications();
-      return end();
-    } else if (attempts++ > 2 * coverage.size() + MOST_IN_VAIN) {
-      return failed(partition, "partitions are split and merged faster than they are copied");
+    SnapshotSet present = set;
+    if (closed) {
+      release();
+      return CompletableFuture.failedStage(new IOException("nobody needs the backup any more"));
+    } else if (present == null) {
+      return (hasOneInstant
+              ? cuts.take(confirmed, snapshots.within(), () -> closed)
+              : confirmed.get().<SnapshotSet>thenApply(Moments::new))
+          .thenCompose(this::begin);
+    } else if (!left.hasNext()) {
+      release();
+      return hasOneInstant ? end(map) : confirmed.get().thenCompose(this::end);
     }
-    return search(partition)
-        .handleAsync(
-            (content, failure) -> {
-              if (content != null) {
-                return check(coverage, partition, content);
-              }
-              return hasChanged(partition) && !closed
-                  ? next()
-                  : failed(partition, Restoration.reason(failure));
-            },
-            blocking)
-        .thenCompose(stage -> stage);
+    PartitionId partition = left.next().id();
+    return present
+        .open(partition)
+        .thenApply(content -> Optional.of(new Taken(partition, content)))
+        .exceptionallyCompose(failure -> beginAgain(partition, failure));
   }
 
-  /** A snapshot can hold data of a level that this node's map does not show yet. */
-  private CompletionStage<Optional<Taken>> end() {
-    CompletionStage<Optional<Taken>> whole = CompletableFuture.completedStage(Optional.empty());
-    return level >= FormatLevel.NEWEST
-        ? whole
-        : confirmed.get().thenCompose(map -> map.level() > level ? overtaken(map) : whole);
+  private CompletionStage<Optional<Taken>> begin(SnapshotSet next) {
+    set = next;
+    map = next.map();
+    left = map.level() > level ? Collections.emptyIterator() : partitions().iterator();
+    return next();
   }
 
-  private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {
+  private CompletionStage<Optional<Taken>> beginAgain(PartitionId partition, Throwable failure) {
+    release();
+    return ++sets == MOST_SETS
+        ? CompletableFuture.failedStage(
+            new IOException(partition + ": " + Restoration.reason(failure)))
+        : CompletableFuture.completedFuture(partition)
+            .thenComposeAsync(again -> next(), process.delayed(PAUSE));
+  }
+
+  /** Ends the backup by a map that was confirmed after the moments of all its snapshots. */
+  private CompletionStage<Optional<Taken>> end(ClusterMap later) {
     String text =
         BackupFailure.OVERTAKEN.marker()
-            + " from %d to %d, which the header of this backup does not show. Take the backup"
+            + " from %s to %s, which the header of this backup does not show. Take the backup"
             + " again";
-    return CompletableFuture.failedStage(new IOException(text.formatted(level, map.level())));
+    return later.level() > level
+        ? CompletableFuture.failedStage(new IOException(text.formatted(level, later.level())))
+        : CompletableFuture.completedStage(Optional.empty());
   }
 
   /** Tells whether a backup was given up because the level has risen. */
@@ -236,66 +286,48 @@ public final class NodeBackup implements BackupSelection {
     return BackupFailure.OVERTAKEN.isIn(failure.getMessage());
   }
 
-  private CompletionStage<Optional<Taken>> check(
-      Coverage coverage, MappedPartition partition, SnapshotStore.Content content) {
-    try {
-      if (coverage.accept(partition, fenceOf(content))) {
-        return CompletableFuture.completedStage(Optional.of(new Taken(partition.id(), content)));
-      }
-      content.close();
-    } catch (IOException e) {
-      return failed(partition, e.toString());
-    }
-    return awaitChange(partition, process.nanoTime());
-  }
-
-  /** Closes the snapshot if its header cannot be read. */
-  private static Fence fenceOf(SnapshotStore.Content content) throws IOException {
-    try {
-      return ForeignSnapshot.open("for the backup", content)
-          .header()
-          .base()
-          .configuration()
-          .fence();
-    } catch (IOException e) {
-      content.close();
-      throw e;
-    }
-  }
-
-  /** Goes on once the map tells what has become of a partition. */
-  private CompletionStage<Optional<Taken>> awaitChange(MappedPartition partition, long since) {
-    if (hasChanged(partition) && !closed) {
-      return next();
-    } else if (closed || Duration.ofNanos(process.nanoTime() - since).compareTo(within) > 0) {
-      return failed(
-          partition,
-          "its split, merge or removal has not come to an end within %d s: 'explain' tells why"
-              .formatted(within.toSeconds()));
-    }
-    return CompletableFuture.completedFuture(partition)
-        .thenComposeAsync(again -> awaitChange(again, since), process.delayed(PAUSE, blocking));
-  }
-
-  private boolean hasChanged(MappedPartition partition) {
-    MappedPartition now = cluster.map().get().partition(partition.id());
-    return now == null
-        || now.generation() != partition.generation()
-        || !now.range().equals(partition.range());
-  }
-
-  private static CompletionStage<Optional<Taken>> failed(MappedPartition partition, String reason) {
-    int stuck = BackupFailure.STUCK.countIn(reason) + BackupFailure.STALLED.countIn(reason);
-    String verdict = 2 * stuck > partition.replicas().size() ? BackupFailure.HOPELESS.marker() : "";
-    return CompletableFuture.failedStage(new IOException(partition.id() + ": " + verdict + reason));
-  }
-
   /** Tells whether a backup has failed for a reason that every other node would meet as well. */
   public static boolean failsEverywhere(Exception failure) {
     return BackupFailure.HOPELESS.isIn(failure.getMessage());
   }
 
-  private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {
-    return snapshots.search(partition.id(), () -> closed, () -> hasChanged(partition));
+  /** The snapshots of a rolling upgrade, each of which is taken when it is opened. */
+  private final class Moments implements SnapshotSet {
+    private final ClusterMap of;
+
+    Moments(ClusterMap of) {
+      this.of = of;
+    }
+
+    @Override
+    public ClusterMap map() {
+      return of;
+    }
+
+    @Override
+    public CompletionStage<SnapshotStore.Content> open(PartitionId partition) {
+      long generation = Objects.requireNonNull(of.partition(partition)).generation();
+      return snapshots
+          .search(partition, () -> closed, () -> cluster.holders(partition).isEmpty())
+          .thenApplyAsync(
+              content -> inGeneration(content, generation),
+              SnapshotLimits.get(snapshots.system()).blocking());
+    }
+
+    private static SnapshotStore.Content inGeneration(SnapshotStore.Content content, long wanted) {
+      try {
+        var header = ForeignSnapshot.open("for the backup", content).header();
+        if (!header.base().configuration().fence().admits(wanted)) {
+          throw new IOException("it is being split, merged or removed");
+        }
+        return content;
+      } catch (IOException e) {
+        SnapshotLender.close(content);
+        throw new CompletionException(e);
+      }
+    }
+
+    @Override
+    public void release() {}
   }
 }

@@ -3,18 +3,21 @@ package org.raftactors.cluster.internal.operations.backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
+import org.raftactors.cluster.internal.map.system.MappedNode;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.Addresses;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
@@ -22,6 +25,7 @@ import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.cluster.internal.support.settings.NodeSettings;
 import org.raftactors.cluster.internal.support.settings.RosterNode;
 import org.raftactors.internal.core.log.LogPosition;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /** Backups that a node makes, and snapshots that it lends to others for theirs. */
@@ -40,6 +44,7 @@ public final class NodeBackups {
   private final NodeState state;
   private final Supplier<Optional<MapChanges>> changes;
   private final OwnSnapshots own;
+  private volatile NodeBackup.@Nullable Cuts cuts;
 
   public NodeBackups(
       ActorSystem<?> system,
@@ -57,6 +62,15 @@ public final class NodeBackups {
     this.own = new OwnSnapshots(system, partitionSettings, this::replica);
   }
 
+  public OwnSnapshots own() {
+    return own;
+  }
+
+  /** Names the source of the snapshots for backups, before the node starts. */
+  public void cutBy(NodeBackup.Cuts source) {
+    cuts = source;
+  }
+
   /** Lends from now on. The store must be open. */
   public void lend() {
     system.systemActorOf(
@@ -71,20 +85,28 @@ public final class NodeBackups {
       throw new IllegalStateException("node " + settings.self() + " has not started");
     }
     return new NodeBackup(
-            system,
-            partitionSettings.get().snapshots(),
-            cluster(),
+            fetcher(within),
+            Objects.requireNonNull(cuts),
             state.founders().level(state.map()),
-            () -> confirmedMap(within),
-            own,
-            within)
+            state.isEven(),
+            () -> confirmedMap(within))
         .stream();
   }
 
   /** Returns the source of the log archive's bases. The node must have started. */
   public SnapshotFetcher fetcher() {
-    return new SnapshotFetcher(
-        system, partitionSettings.get().snapshots(), cluster(), own, Duration.ofHours(1), false);
+    return fetcher(Duration.ofHours(1));
+  }
+
+  private SnapshotFetcher fetcher(Duration within) {
+    return new SnapshotFetcher(system, partitionSettings.get().snapshots(), cluster(), own, within);
+  }
+
+  private boolean isOlder(NodeId node) {
+    MappedNode mapped = state.map().node(node);
+    return mapped != null
+        && state.levels().wasHeard(node)
+        && state.levels().level(mapped) < FormatLevel.NEWEST;
   }
 
   private NodeBackup.Cluster cluster() {
@@ -93,6 +115,7 @@ public final class NodeBackups {
         state.started().join(),
         state::map,
         state.presence()::isPresent,
+        this::isOlder,
         this::lender);
   }
 

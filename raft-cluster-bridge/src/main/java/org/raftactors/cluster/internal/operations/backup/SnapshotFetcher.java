@@ -3,6 +3,7 @@ package org.raftactors.cluster.internal.operations.backup;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -17,16 +18,13 @@ import org.raftactors.snapshot.SnapshotStore;
  * @param settings of the snapshots on this node
  * @param own snapshots of the replicas on this node
  * @param within longest time for writing a snapshot
- * @param awaitsLongCalls true to wait longer while all replicas have a stalled call. The log
- *     archive does not wait, because it has other partitions to serve.
  */
 public record SnapshotFetcher(
     ActorSystem<?> system,
     SnapshotSettings settings,
     NodeBackup.Cluster cluster,
     SnapshotLender.Snapshots own,
-    Duration within,
-    boolean awaitsLongCalls) {
+    Duration within) {
 
   /**
    * Asks the replicas until one gives its snapshot, which the caller closes.
@@ -40,7 +38,6 @@ public record SnapshotFetcher(
             ProcessEnvironment.of(system),
             partition,
             within,
-            awaitsLongCalls,
             () -> cluster.holders(partition),
             node -> take(partition, node, closed),
             () -> closed.getAsBoolean() || inVain.getAsBoolean(),
@@ -52,14 +49,14 @@ public record SnapshotFetcher(
       PartitionId partition, NodeId node, BooleanSupplier cancelled) {
     return node.equals(cluster.self())
         ? own.take(partition, within)
-        : new Borrowing(
-                system,
-                settings,
-                cluster.lenders().apply(node),
-                cluster.clusterId(),
-                partition,
-                within,
-                cancelled)
-            .begin();
+        : borrow(cluster.lenders().apply(node), partition, cancelled);
+  }
+
+  /** Copies the snapshot that a lender on another node gives. The caller closes the copy. */
+  public CompletionStage<SnapshotStore.Content> borrow(
+      ActorRef<LendingMessage> lender, PartitionId partition, BooleanSupplier cancelled) {
+    return new Borrowing(
+            system, settings, lender, cluster.clusterId(), partition, within, cancelled)
+        .begin();
   }
 }

@@ -193,7 +193,7 @@ public final class SnapshotLender extends AbstractBehavior<LendingMessage> {
     }
   }
 
-  private static void close(SnapshotStore.Content content) {
+  static void close(SnapshotStore.Content content) {
     synchronized (content) {
       try {
         content.close();

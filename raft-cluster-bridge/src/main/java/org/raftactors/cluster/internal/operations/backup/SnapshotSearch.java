@@ -23,10 +23,10 @@ import org.raftactors.internal.support.util.FullDisk;
 import org.raftactors.snapshot.SnapshotStore;
 
 /**
- * Attempts to get the snapshot of one partition for a backup, again and again, until there is one
- * or patience ends: from the best node first, then from all that have a replica. A node that has no
- * room for the snapshot is soon left alone. Each attempt follows the one before, so only one thread
- * at a time is here.
+ * Attempts to get the snapshot of one partition, again and again, until there is one or patience
+ * ends: from the best node first, then from all that have a replica. A node that has no room for
+ * the snapshot is soon left alone. Each attempt follows the one before, so only one thread at a
+ * time is here.
  */
 final class SnapshotSearch {
 
@@ -38,9 +38,6 @@ final class SnapshotSearch {
   /** Time for which a snapshot is asked for again that is refused; writing one may take longer. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Time after which a call that stalls all replicas counts as hanging. */
-  private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
-
   /** Copies that may break off in the middle before the search ends. */
   private static final int MOST_BROKEN_OFF = 5;
 
@@ -50,7 +47,7 @@ final class SnapshotSearch {
   private final ProcessEnvironment process;
   private final PartitionId partition;
   private final Duration within;
-  private final boolean awaitsLongCalls;
+
   private final Duration patience;
   private final Supplier<List<NodeId>> holders;
   private final Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt;
@@ -62,7 +59,6 @@ final class SnapshotSearch {
   /** Nodes still to be asked before the next pause. */
   private final Deque<NodeId> round = new ArrayDeque<>();
 
-  private final long began;
   private long since;
   private int brokenOff;
   private boolean asksAll;
@@ -71,7 +67,6 @@ final class SnapshotSearch {
    * Does not begin yet.
    *
    * @param within longest time for writing the snapshot
-   * @param awaitsLongCalls true to wait longer while all replicas have a stalled call
    * @param holders nodes that have a replica now, the best first
    * @param attempt asks one of them
    * @param cancelled true once nobody needs it any more
@@ -81,18 +76,16 @@ final class SnapshotSearch {
       ProcessEnvironment process,
       PartitionId partition,
       Duration within,
-      boolean awaitsLongCalls,
       Supplier<List<NodeId>> holders,
       Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt,
       BooleanSupplier cancelled,
       Executor executor) {
     this.process = process;
-    this.began = process.nanoTime();
-    this.since = began;
+    this.since = process.nanoTime();
     this.partition = partition;
     this.patience = within.compareTo(PATIENCE) < 0 ? within : PATIENCE;
     this.within = within;
-    this.awaitsLongCalls = awaitsLongCalls;
+
     this.holders = holders;
     this.attempt = attempt;
     this.cancelled = cancelled;
@@ -155,12 +148,8 @@ final class SnapshotSearch {
     if (!round.isEmpty() && !cancelled.getAsBoolean()) {
       return next();
     }
-    boolean waits = awaitsLongCalls && areAllStalled();
-    if (waits) {
-      since = process.nanoTime(); // A refusal after the stall gets the whole patience.
-    }
-    boolean hangs = isOver(began, within) || isOver(began, LONGEST_CALL);
-    if (cancelled.getAsBoolean() || (waits ? hangs : isOver(since, patience))) {
+
+    if (cancelled.getAsBoolean() || isOver(since, patience)) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)
@@ -169,12 +158,6 @@ final class SnapshotSearch {
 
   private boolean isOver(long start, Duration allowed) {
     return Duration.ofNanos(process.nanoTime() - start).compareTo(allowed) >= 0;
-  }
-
-  private boolean areAllStalled() {
-    List<NodeId> all = holders.get();
-    return !all.isEmpty()
-        && all.stream().allMatch(node -> BackupFailure.STALLED.isIn(problems.get(node)));
   }
 
   private String problem() {

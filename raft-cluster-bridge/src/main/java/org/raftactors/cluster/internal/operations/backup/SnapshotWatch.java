@@ -9,7 +9,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PartitionStatus;
-import org.raftactors.SnapshotResult;
 import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.monitoring.Monitor;
@@ -25,16 +24,16 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
 public record SnapshotWatch(
     ActorSystem<?> system, PartitionId partition, long committed, long patience) {
   /** Asks a replica on this node. The result fails with an {@link IOException} if it is stuck. */
-  public static CompletionStage<SnapshotResult> ask(
+  public static <T> CompletionStage<T> ask(
       ActorSystem<?> system,
       PartitionSettings settings,
       PartitionId partition,
-      Supplier<CompletionStage<SnapshotResult>> request) {
+      Supplier<CompletionStage<T>> request) {
     long committed =
         Monitor.get(system).replica(partition).map(now -> now.status().commitIndex()).orElse(0L);
     long patience =
         Math.max(60, 6 * Duration.ofNanos(settings.core().applyStallTimeout()).toSeconds());
-    CompletableFuture<SnapshotResult> answer = new CompletableFuture<>();
+    CompletableFuture<T> answer = new CompletableFuture<>();
     new SnapshotWatch(system, partition, committed, patience).look(answer, -1, 0);
     // Retries must not queue up at a replica that is stuck.
     if (!answer.isDone()) {

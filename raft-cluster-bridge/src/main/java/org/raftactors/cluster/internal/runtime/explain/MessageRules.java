@@ -45,9 +45,10 @@ record MessageRules(NodeId node, Findings findings) {
           .report(
               LIST
                   + "If there was neither a restore nor a recovery, a changed state machine has"
-                  + " applied old commands differently, so see to that first. Correct both keys"
-                  + " from your own records, with commands that send nothing. Drop the waiting"
-                  + " messages whose effect the target already has, and then run `redeliver`.");
+                  + " applied old commands differently, so see to that first. Otherwise"
+                  + " their keys take no write until you have decided: drop the waiting messages"
+                  + " whose effect the target already has, and run `redeliver`. Then correct both"
+                  + " keys from your own records, with commands that send nothing.");
     }
     if (facts.unaudited()) {
       findings
@@ -56,7 +57,9 @@ record MessageRules(NodeId node, Findings findings) {
               Code.MESSAGES_UNAUDITED,
               node + " has not finished its audit of the messages between keys")
           .at(node)
-          .report("Wait. The audit needs an answer from every partition.");
+          .report(
+              "Wait. The audit needs an answer from every partition. After a recovery, or the"
+                  + " restore of an uneven backup, writes may wait for it.");
     }
     backlog(facts);
     scheduled(facts.scheduledDelayMillis());
@@ -115,8 +118,8 @@ record MessageRules(NodeId node, Findings findings) {
           .report(
               LIST
                   + "If the pair is held or its target has refused a message, remove the cause and"
-                  + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
-                  + " keys from your own records first. For the cause `too-old`, see"
+                  + " run `redeliver`, or run `drop-message`. If the numbers differ, see"
+                  + " the finding messages-differ. For the cause `too-old`, see"
                   + " `old-messages`. A recording leader retries refused messages by itself, so"
                   + " refund one only after a successful drop.");
     }

@@ -6,6 +6,7 @@ import static org.raftactors.cluster.internal.runtime.post.Pairs.inTurn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +14,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.post.Forwarding;
+import org.raftactors.internal.commands.post.Hold;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet.Kind;
@@ -35,11 +41,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the <i>misfits</i> of all applications, which are the pairs whose numbers do not fit, and
  * looks at them again until they are repaired. In a cluster that a restore or a recovery has made,
- * it runs by itself after each start. Thread-safe; nothing is durable.
+ * it runs by itself after each start. If that cluster is uneven, the keys of its misfits are held,
+ * and so are all keys of an application before its audit, until the map says that all pairs have
+ * fitted. Thread-safe; nothing is durable.
  */
 public final class Audit {
 
   private static final BackOff PAUSES = BackOff.of(Duration.ofSeconds(5), Duration.ofMinutes(1));
+
+  /** The pause after a failed audit for which writes are waiting. */
+  private static final Duration URGENT_PAUSE = Duration.ofSeconds(1);
 
   private static final int LONGEST_TEXT = 2_000;
   private static final int MOST_DESCRIBED = 100;
@@ -51,8 +62,12 @@ public final class Audit {
   private final Function<Optional<String>, Codec<?>> commands;
   private final Supplier<Optional<MapChanges>> changes;
 
+  /** By the name of each application that has been audited. */
+  private final Map<Optional<String>, Hold> holds = new ConcurrentHashMap<>();
+
   // The monitor guards these fields.
   private final Map<Pairs, List<Letter>> misfits = new LinkedHashMap<>();
+  private final Set<Pairs> cutShort = new HashSet<>();
   private boolean due;
   private boolean watching;
 
@@ -73,6 +88,37 @@ public final class Audit {
     due |= state.mayBeUneven();
     unaudited(due && !audited.get().isEmpty());
     watch(PAUSES, Duration.ZERO);
+  }
+
+  /** Returns what a replica must reject. A partition with a name has all keys of its pairs. */
+  Hold holdOf(ReplicaSpec replica) {
+    if (!isUneven() || !replica.clusterId().equals(state.clusterId())) {
+      return Hold.NONE;
+    }
+    MappedPartition partition = state.routingMap().partitions().get(replica.partition());
+    if (replica.partition().equals(ClusterMap.SYSTEM)
+        || (partition != null && partition.name().isPresent() && partition.part().isEmpty())) {
+      return Hold.NONE;
+    }
+    Hold known = partition == null ? null : holds.get(partition.application());
+    return known != null ? known : awaitsAudit() ? Hold.UNAUDITED : Hold.NONE;
+  }
+
+  private boolean isUneven() {
+    return state.mayBeUneven() && !state.isEven();
+  }
+
+  private boolean awaitsAudit() {
+    return isUneven() && state.hold(state.routingMap()).awaitsAudit();
+  }
+
+  /** An outbox hides its messages in the application's commands, so its keys are not held. */
+  private void hold(Pairs pairs, List<Letter> found, boolean isWhole) {
+    NodeCarrier carrier = pairs.carrier();
+    if (isUneven() && carrier.outbox() == null && carrier.named() == null) {
+      Hold hold = Hold.of(found, isWhole, carrier.keys());
+      audited.get().getOrDefault(pairs, List.of()).forEach(it -> holds.put(it.application(), hold));
+    }
   }
 
   private void unaudited(boolean isSo) {
@@ -102,7 +148,7 @@ public final class Audit {
                 each ->
                     each.getKey()
                         .misfits(each.getValue())
-                        .thenAccept(left -> note(each.getKey(), left)));
+                        .thenAccept(left -> note(each.getKey(), left, false)));
     var unused =
         look.whenComplete(
             (done, failure) -> {
@@ -115,12 +161,23 @@ public final class Audit {
                 // An audit ends early if it finds many pairs, so another follows their repair.
                 due |= readsAll ? failure != null : misfits.isEmpty();
                 watching = false;
-                watch(failure == null ? PAUSES : pause.doubled(), pause.duration());
+                watch(
+                    failure == null ? PAUSES : pause.doubled(),
+                    due && awaitsAudit() ? URGENT_PAUSE : pause.duration());
               }
             });
   }
 
-  private synchronized void note(Pairs pairs, List<Letter> found) {
+  /**
+   * Notes the misfits of some pairs.
+   *
+   * @param hasReadAll false if only the known misfits were read again
+   */
+  private synchronized void note(Pairs pairs, List<Letter> found, boolean hasReadAll) {
+    if (hasReadAll) {
+      var unused = found.size() >= Pairs.MOST_FOUND ? cutShort.add(pairs) : cutShort.remove(pairs);
+    }
+    hold(pairs, found, !cutShort.contains(pairs));
     var unused = found.isEmpty() ? misfits.remove(pairs) : misfits.put(pairs, found);
     int count = misfits.values().stream().mapToInt(List::size).sum();
     Posts.get(system).misfitPairs().set(count);
@@ -149,29 +206,48 @@ public final class Audit {
     return CompletableFuture.failedStage(new IllegalStateException("the node has not started"));
   }
 
+  /** An application that cannot be read does not keep the others from their audit. */
   private CompletionStage<?> readAll() {
-    List<List<Object>> shape = shape();
+    List<CompletableFuture<?>> audits = new CopyOnWriteArrayList<>();
     return forEach(
-            (pairs, partitions) ->
-                pairs
-                    .find(partitions, Kind.LIST_SENT, Kind.LIST_RECEIVED)
-                    .thenAccept(found -> note(pairs, found)))
-        .thenRun(
-            () -> {
-              if (!shape().equals(shape)) {
-                throw new IllegalStateException("the partitions have changed during the audit");
-              }
-              unaudited(false);
-            });
+            (pairs, partitions) -> {
+              var audit =
+                  pairs
+                      .find(partitions, Kind.LIST_SENT, Kind.LIST_RECEIVED)
+                      .thenAccept(
+                          found -> {
+                            requireShape(pairs, partitions);
+                            note(pairs, found, true);
+                          });
+              audits.add(audit.toCompletableFuture());
+              return audit.exceptionally(later -> null);
+            })
+        .thenCompose(done -> CompletableFuture.allOf(audits.toArray(CompletableFuture[]::new)))
+        .thenRun(this::finish);
   }
 
-  private List<List<Object>> shape() {
-    return audited.get().entrySet().stream()
-        .flatMap(
-            way ->
-                way.getValue().stream()
-                    .map(each -> List.<Object>of(way.getKey(), each.id(), each.generation())))
-        .toList();
+  private void requireShape(Pairs pairs, List<MappedPartition> before) {
+    // The pairs of a partition with a name never leave it.
+    if (pairs.carrier().named() == null
+        && !shape(audited.get().getOrDefault(pairs, List.of())).equals(shape(before))) {
+      throw new IllegalStateException("the partitions have changed during the audit");
+    }
+  }
+
+  /** If the change of the map fails, the next start of a node only waits for its audit again. */
+  private void finish() {
+    unaudited(false);
+    if (awaitsAudit() && holds.values().stream().allMatch(Hold::isEmpty)) {
+      var unused =
+          changes
+              .get()
+              .orElseThrow()
+              .change(map -> state.hold(map).endOfAudits(), Duration.ofMinutes(1));
+    }
+  }
+
+  private static List<List<Object>> shape(List<MappedPartition> partitions) {
+    return partitions.stream().map(each -> List.<Object>of(each.id(), each.generation())).toList();
   }
 
   private CompletionStage<?> forEach(

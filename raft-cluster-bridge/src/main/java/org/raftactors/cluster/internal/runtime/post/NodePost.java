@@ -91,6 +91,7 @@ public final class NodePost {
             system.settings().config().getBytes("raft-actors.partition.max-entry-bytes"));
     this.audit = new Audit(system, state, this::audited, commands, changes);
     Posts.get(system).carryBy(this::carrierOf);
+    Posts.get(system).holdBy(audit::holdOf);
     var unused = state.started().thenRun(audit::runIfUneven);
   }
 

@@ -27,7 +27,7 @@ import org.raftactors.internal.core.post.Packet.Kind;
 record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   /** A search ends when it has found this many pairs. */
-  private static final int MOST_FOUND = 10_000;
+  static final int MOST_FOUND = 10_000;
 
   /** Runs a step for each item, one after the other. */
   static <T> CompletionStage<?> inTurn(Iterable<T> items, Function<T, CompletionStage<?>> step) {

@@ -55,6 +55,7 @@ import org.raftactors.internal.commands.snapshot.Snapshots;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.SnapshotBase;
 import org.raftactors.internal.core.membership.Configuration;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.SnapshotSettings;
 import org.raftactors.snapshot.SnapshotStore;
@@ -195,7 +196,6 @@ class BorrowedSnapshotTest {
                 ProcessEnvironment.real(),
                 PARTITION,
                 LONG,
-                true,
                 () -> nodes.keySet().stream().sorted().toList(),
                 node -> borrow(Objects.requireNonNull(nodes.get(node)), new AtomicBoolean()),
                 () -> false,
@@ -296,8 +296,17 @@ class BorrowedSnapshotTest {
 
   @Test
   void backup_fails_whenTheLevelHasRisenUnknownToThisNode() throws IOException {
-    NodeBackup backup = overtakenBackup();
+    NodeBackup backup = overtakenBackup(false);
 
+    assertThatThrownBy(backup.next().toCompletableFuture()::join)
+        .hasMessageContaining("level has risen");
+  }
+
+  @Test
+  void unevenBackup_fails_whenTheLevelRisesBeforeItsEnd() throws IOException {
+    NodeBackup backup = overtakenBackup(true);
+
+    assertThat(backup.isEven()).isFalse();
     assertThat(backup.next().toCompletableFuture().join()).isPresent();
     assertThatThrownBy(backup.next().toCompletableFuture()::join)
         .hasMessageContaining("level has risen");
@@ -316,7 +325,7 @@ class BorrowedSnapshotTest {
           if (attempts.getAndIncrement() > 0) {
             throw new IOException("another failure");
           }
-          return overtakenBackup().stream();
+          return overtakenBackup(false).stream();
         };
     var store = BackupStore.inDirectory(Files.createDirectory(directory.resolve("backups")));
     var archive = new BackupArchive(store, 1, directory);
@@ -335,22 +344,42 @@ class BorrowedSnapshotTest {
         .allMatch(line -> line.getFormattedMessage().contains("another failure"));
   }
 
-  private NodeBackup overtakenBackup() throws IOException {
+  /** Its only node runs release 0.8.0, or else it is cut after the level has risen. */
+  private NodeBackup overtakenBackup(boolean isOlder) throws IOException {
     NodeRecord record = new NodeRecord("c", 1, Map.of("n1", "s1"), "");
     ClusterMap stale = ClusterMap.initial(record, Roster.parse("nodes", List.of("n1@h1:1")));
+    ClusterMap raised = stale.withLevel(FormatLevel.NEWEST);
     var confirmed = new AtomicReference<>(stale);
     byte[] snapshot = snapshot("c", new PartitionId(1), 5);
-    return new NodeBackup(
-        kit.system(),
-        settings.snapshots(),
+    var cluster =
         new NodeBackup.Cluster(
-            new NodeId("n1"), "c", () -> stale, node -> true, node -> lender(snapshot)),
-        stale.level(),
-        () -> CompletableFuture.completedStage(confirmed.get()),
+            new NodeId("n1"),
+            "c",
+            () -> stale,
+            any -> true,
+            any -> isOlder,
+            any -> lender(snapshot));
+    SnapshotLender.Snapshots own =
         (partition, within) -> {
-          confirmed.set(stale.withLevel(5));
+          confirmed.set(raised);
           return CompletableFuture.completedStage(new Bytes(snapshot));
-        },
-        LONG);
+        };
+    return new NodeBackup(
+        new SnapshotFetcher(kit.system(), settings.snapshots(), cluster, own, LONG),
+        (map, within, cancelled) -> CompletableFuture.completedStage(new Unread(raised)),
+        FormatLevel.BASE,
+        true,
+        () -> CompletableFuture.completedStage(confirmed.get()));
+  }
+
+  private record Unread(ClusterMap map) implements SnapshotSet {
+
+    @Override
+    public CompletionStage<SnapshotStore.Content> open(PartitionId partition) {
+      throw new AssertionError("a backup that is given up needs no snapshot");
+    }
+
+    @Override
+    public void release() {}
   }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -31,7 +30,6 @@ class SnapshotSearchTest {
             ProcessEnvironment.real(),
             new PartitionId(1),
             Duration.ofHours(1),
-            true,
             () -> List.of(N1, N2),
             node -> {
               asked.add(node);
@@ -52,30 +50,12 @@ class SnapshotSearchTest {
   }
 
   @Test
-  void backup_retriesARefusal_afterALongStall() {
-    assertThat(secondsUntilFailure(true, List.of(N1), (node, second) -> second < 100))
-        .isBetween(159L, 161L);
-  }
-
-  @Test
-  void backup_endsAfterTwoMinutes_whileAllReplicasAreStalled() {
-    assertThat(secondsUntilFailure(true, List.of(N1, N2), (node, second) -> true)).isEqualTo(120);
-  }
-
-  @Test
-  void backup_endsAfterAMinute_whenAReplicaRefusesForAnotherReason() {
-    assertThat(secondsUntilFailure(true, List.of(N1, N2), (node, second) -> node.equals(N1)))
-        .isEqualTo(60);
-  }
-
-  @Test
-  void archive_endsAfterAMinute_whileAllReplicasAreStalled() {
-    assertThat(secondsUntilFailure(false, List.of(N1), (node, second) -> true)).isEqualTo(60);
+  void search_endsAfterAMinute_whileAllReplicasAreStalled() {
+    assertThat(secondsUntilFailure()).isEqualTo(60);
   }
 
   /** Runs a search with a timeout of ten minutes in virtual time. Every attempt is refused. */
-  private static long secondsUntilFailure(
-      boolean awaitsLongCalls, List<NodeId> holders, BiPredicate<NodeId, Long> isStalled) {
+  private static long secondsUntilFailure() {
     try (World world = new World(1)) {
       MachineClock clock = new MachineClock(world, 0);
       SimulatedProcess process =
@@ -88,14 +68,9 @@ class SnapshotSearchTest {
               process,
               new PartitionId(1),
               Duration.ofMinutes(10),
-              awaitsLongCalls,
-              () -> holders,
+              () -> List.of(N1),
               node ->
-                  CompletableFuture.failedStage(
-                      new IOException(
-                          isStalled.test(node, seconds.getAsLong())
-                              ? BackupFailure.STALLED.marker()
-                              : "no leader")),
+                  CompletableFuture.failedStage(new IOException(BackupFailure.STALLED.marker())),
               () -> false,
               process);
 
