@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +16,7 @@ import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftProjection;
 
-/** One run of a projection that copies rows into a table of PostgreSQL, with JDBC batches. */
+/** One run of a projection that copies rows into a table of PostgreSQL, as the manual does. */
 final class Copies implements OffsetStore<Connection>, RaftProjection.RowHandler<Connection> {
 
   static final String TABLES =
@@ -37,9 +36,10 @@ final class Copies implements OffsetStore<Connection>, RaftProjection.RowHandler
   private final String name;
   private final String prefix;
   private final long wanted;
-  private final List<KeyedRow> batch = new ArrayList<>();
+
   private final CompletableFuture<Long> committed = new CompletableFuture<>();
   private long rows;
+  private long uncommitted;
   private boolean isCopied;
 
   /** Prepares a run that ends after so many rows, or with 0 when the first copy is complete. */
@@ -82,24 +82,17 @@ final class Copies implements OffsetStore<Connection>, RaftProjection.RowHandler
   public synchronized boolean commit(
       String projection, String expected, String next, OffsetStore.Work<Connection> work)
       throws Exception {
-    batch.clear();
-    boolean won =
-        offsets.commit(
-            projection,
-            expected,
-            next,
-            sql -> {
-              work.run(sql);
-              store(sql);
-            });
-    rows += won ? batch.size() : 0;
+    uncommitted = 0;
+    boolean won = offsets.commit(projection, expected, next, work);
+    rows += won ? uncommitted : 0;
     if (won && (wanted == 0 ? isCopied : rows >= wanted)) {
       committed.complete(rows);
     }
     return won;
   }
 
-  private void store(Connection sql) throws SQLException {
+  @Override
+  public void putAll(Connection sql, List<KeyedRow> batch) throws SQLException {
     try (PreparedStatement upsert = sql.prepareStatement(UPSERT)) {
       for (KeyedRow row : batch) {
         upsert.setString(1, name);
@@ -114,11 +107,12 @@ final class Copies implements OffsetStore<Connection>, RaftProjection.RowHandler
       }
       upsert.executeBatch();
     }
+    uncommitted += batch.size();
   }
 
   @Override
-  public void put(Connection sql, KeyedRow row) {
-    batch.add(row);
+  public void put(Connection sql, KeyedRow row) throws SQLException {
+    putAll(sql, List.of(row));
   }
 
   @Override

@@ -16,7 +16,8 @@ import org.raftactors.state.StateStore;
 
 /**
  * Counts the credits, outcomes and due commands that the leaders of this process have applied. The
- * followers of a recording state machine do not run it, so a cluster counts each of them once.
+ * followers of a recording state machine do not run it, so a cluster counts each of them once,
+ * unless its leader changes.
  */
 final class Deliveries {
 

@@ -115,8 +115,10 @@ final class FeatureCluster {
       TimeUnit.MILLISECONDS.sleep(50);
       parts = nodes.askEach(_ -> List.of("deliveries"));
     }
-    if (Results.sum(parts, "count") > done) {
-      figures.put(FeatureRow.REMARK, "Some deliveries ran twice, so the time may end early.");
+    long repeated = Results.sum(parts, "count") - done;
+    if (repeated > 0) { // A new leader runs again what the old leader has not committed.
+      figures.put(
+          FeatureRow.REMARK, repeated + " deliveries ran twice, so the time may end early.");
     }
     for (Deliveries.Kind kind : Deliveries.Kind.values()) {
       figures.put(Deliveries.delayOf(kind), Results.highest(parts, Deliveries.delayOf(kind)));

@@ -18,6 +18,11 @@ final class FeatureLines {
       |---|---|---|---|---|---|---|---|---|\
       """;
 
+  static final String COMPILER_CORES = "jit_cores";
+
+  /** A side is still warming up if its JIT compilers use more cores than this. */
+  private static final double COLD = 0.2;
+
   private static final int LONGEST_CELL = 300;
 
   private FeatureLines() {}
@@ -83,13 +88,17 @@ final class FeatureLines {
     return Double.isNaN(median) ? "" : number(median) + " ms, " + number(high) + " ms";
   }
 
-  /** Returns the remark of the last turn that has one, and the failed attempts of all turns. */
+  /** Returns the remark of the last turn that has one, and the reasons to doubt the figures. */
   private static String remarks(Map<Integer, JsonNode> turns, String prefix) {
     List<JsonNode> all = List.copyOf(turns.values());
     long errors = Results.sum(all, "errors");
     String text = last(all, FeatureRow.REMARK);
     if (errors > 0) {
       text += " " + errors + " attempts were repeated: " + last(all, Callers.FIRST_ERROR);
+    }
+    double cores = Results.median(values(turns, COMPILER_CORES));
+    if (cores > COLD) {
+      text = "The JIT used " + number(cores) + " cores. " + text;
     }
     return text.isEmpty() ? "" : prefix + text;
   }

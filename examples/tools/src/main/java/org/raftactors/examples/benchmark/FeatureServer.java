@@ -157,11 +157,13 @@ final class FeatureServer {
     return this;
   }
 
-  private FeatureServer startGroup(String id) {
+  private FeatureServer startGroup(String id) throws IOException {
     var group = RaftGroup.of(system, SYSTEM, 3, Deliveries.wallet(system));
     replica =
         system.systemActorOf(group.replica(Integer.parseInt(id.substring(1))), id, Props.empty());
-    wallets.put(MAIN, new WalletLoads(system, group.client()));
+    WalletLoads wallet = new WalletLoads(system, group.client());
+    wallets.put(MAIN, wallet);
+    wallet.run(new Work(MAIN, "read", 0, 1, 0, 0, 1)); // It waits until the replicas have met.
     return this;
   }
 

@@ -51,6 +51,7 @@ class FeatureSystems {
   private final Path root;
   private final Map<Rig, Running> running = new ConcurrentHashMap<>();
   private final Map<Rig, Exception> unstartable = new EnumMap<>(Rig.class);
+  private long preparingNanos;
 
   FeatureSystems(Options options, Path root) {
     this.options = options;
@@ -107,8 +108,15 @@ class FeatureSystems {
   /** Prepares something in a system, unless that has been done since its start. */
   void once(Rig rig, String name, Step step) throws Exception {
     if (notes(rig).putIfAbsent("once " + name, true) == null) {
+      long start = loadClock();
       step.run();
+      preparingNanos += loadClock() - start;
     }
+  }
+
+  /** Returns a time in nanoseconds that stands still while a system starts or is prepared. */
+  long loadClock() {
+    return System.nanoTime() - preparingNanos;
   }
 
   /** Has some money counted after the present group of rows. */
@@ -125,9 +133,14 @@ class FeatureSystems {
     return all;
   }
 
-  /** Returns the process ids of a system's JVMs. */
+  /** Returns the process ids of a system's JVMs, if it runs. */
   List<Long> jvms(Rig rig) {
-    return of(rig).pids.get();
+    Running it = running.get(rig);
+    return it == null ? List.of() : it.pids.get();
+  }
+
+  double compilerSeconds(Rig rig) {
+    return jvms(rig).stream().mapToDouble(Machine::compilerSeconds).sum();
   }
 
   double cpuSeconds() throws IOException {
@@ -150,6 +163,7 @@ class FeatureSystems {
     System.err.println("benchmark: starting " + ProgramOptions.wordOf(rig));
     Running it = new Running();
     running.put(rig, it);
+    long start = loadClock();
     try {
       it.handle =
           switch (rig) {
@@ -158,7 +172,12 @@ class FeatureSystems {
             case GROUP -> cluster(it, FeatureServer.class, NODES, kind(FeatureServer.Kind.GROUP));
             case REMOTE -> remoteClient(it);
             case JOURNAL ->
-                cluster(it, JournalServer.class, NODES, "-Draft-actors.node.cluster-kind=journal");
+                cluster(
+                    it,
+                    JournalServer.class,
+                    NODES,
+                    "-Draft-actors.node.cluster-kind=journal",
+                    "-Draft-actors.node.bootstrap=on");
             case JDBC -> jdbcJournal(it);
             case STARTER, SPRING -> service(it, rig);
             case POSTGRES -> postgres(it);
@@ -168,6 +187,7 @@ class FeatureSystems {
       stop(rig);
       throw e;
     }
+    preparingNanos += loadClock() - start;
   }
 
   String[] kind(FeatureServer.Kind kind) {

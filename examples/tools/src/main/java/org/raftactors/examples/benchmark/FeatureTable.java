@@ -1,6 +1,7 @@
 package org.raftactors.examples.benchmark;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,13 +125,13 @@ final class FeatureTable {
         progress("warming up " + ProgramOptions.wordOf(rig) + " for the group " + group);
         long had = (Long) notes.getOrDefault(WARM_NANOS, 0L);
         double full = options.prewarmSeconds() * 1e9 * rig.warmUp;
-        long start = System.nanoTime();
+        long start = systems.loadClock();
         long end = start + (long) Math.max(full - had, full * WARM_UP_OF_A_GROUP);
-        for (int i = 0; i < sides.size() || System.nanoTime() < end; i++) {
+        for (int i = 0; i < sides.size() || systems.loadClock() < end; i++) {
           Side side = sides.get(i % sides.size());
           attempt(side, () -> take(side, side.warming()));
         }
-        notes.put(WARM_NANOS, had + System.nanoTime() - start);
+        notes.put(WARM_NANOS, had + systems.loadClock() - start);
       }
     }
   }
@@ -172,7 +173,12 @@ final class FeatureTable {
       Machine.awaitIdle(systems::cpuSeconds, Duration.ofMillis(systems.millis() / 2));
     }
     lastLoaded = side.rig();
-    return turn.take(systems);
+    double compiled = systems.compilerSeconds(side.rig());
+    long start = System.nanoTime();
+    ObjectNode figures = turn.take(systems);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    double cores = (systems.compilerSeconds(side.rig()) - compiled) / seconds;
+    return figures.put(FeatureLines.COMPILER_CORES, Results.thousandths(cores));
   }
 
   /** Takes further turns, so that the recorder does not slow the measured ones. */

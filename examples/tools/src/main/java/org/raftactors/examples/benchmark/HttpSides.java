@@ -17,23 +17,28 @@ final class HttpSides {
 
   private static final int OVERLOAD_IN_TURNS = 3;
 
+  /** The mix of the overload runs code that deposits have left cold. */
+  private static final int WARM_UP_IN_TURNS = 12;
+
   private HttpSides() {}
 
   static Side writes(Rig rig, int window) {
     return Side.of(
         ProgramOptions.wordOf(rig) + ": HTTP, " + window,
         rig,
-        s -> closedLoad(s, rig, window, true));
+        s -> closedLoad(s, rig, window, true, 1));
   }
 
-  private static ObjectNode closedLoad(FeatureSystems s, Rig rig, int window, boolean onlyDeposits)
-      throws Exception {
+  private static ObjectNode closedLoad(
+      FeatureSystems s, Rig rig, int window, boolean onlyDeposits, int turns) throws Exception {
     try (var load = new ServiceLoad(audited(s, rig), Patience.PATIENT, window)) {
       if (onlyDeposits) {
         load.sendOnly(Request.Action.DEPOSIT);
       }
       long began = System.nanoTime();
-      Waits waits = load.offer(ServiceLoad.CLOSED, _ -> TimeUnit.MILLISECONDS.sleep(s.millis()));
+      Waits waits =
+          load.offer(
+              ServiceLoad.CLOSED, _ -> TimeUnit.MILLISECONDS.sleep((long) turns * s.millis()));
       double rate = waits.rateBetween(began, System.nanoTime());
       ObjectNode figures = waits.figures();
       return figures
@@ -52,18 +57,22 @@ final class HttpSides {
           ObjectNode figures =
               new ServiceTurns(audited(s, Rig.STARTER), s.options())
                   .overload(List.of(4), isSmoke ? 0 : 1, seconds);
+          // A capacity that has grown meanwhile must not flatter the share.
+          double before = figures.path("ops_s").asDouble();
+          double capacity = Math.max(before, mix(s, OVERLOAD_IN_TURNS).path("ops_s").asDouble());
           String remark =
               "The capacity was %s requests a second, and %s %% of the work was wasted."
                   .formatted(
-                      FeatureLines.number(figures.path("ops_s").asDouble()),
+                      FeatureLines.number(capacity),
                       Math.round(100 * figures.path("wasted_4x").asDouble()));
-          return figures
-              .put("percent", 100 * figures.path("timely_4x").asDouble())
-              .put(FeatureRow.REMARK, remark);
+          double timely = figures.path("timely_4x").asDouble() * before;
+          return figures.put("percent", 100 * timely / capacity).put(FeatureRow.REMARK, remark);
         };
-    return Side.of("overload", Rig.STARTER, turn)
-        .warmedBy(s -> closedLoad(s, Rig.STARTER, ServiceTurns.IN_FLIGHT_AT_CAPACITY, false))
-        .rarely();
+    return Side.of("overload", Rig.STARTER, turn).warmedBy(s -> mix(s, WARM_UP_IN_TURNS)).rarely();
+  }
+
+  private static ObjectNode mix(FeatureSystems s, int turns) throws Exception {
+    return closedLoad(s, Rig.STARTER, ServiceTurns.IN_FLIGHT_AT_CAPACITY, false, turns);
   }
 
   private static Service audited(FeatureSystems s, Rig rig) {

@@ -44,7 +44,29 @@ final class Machine {
 
   /** Processor seconds that a process has used. */
   static double cpuSeconds(long pid) throws IOException {
-    Path stat = Path.of("/proc/" + pid + "/stat");
+    return cpuSecondsIn(Path.of("/proc/" + pid + "/stat"));
+  }
+
+  /**
+   * Processor seconds that the present JIT compilers of a JVM have used, or 0 if that is unknown.
+   */
+  static double compilerSeconds(long pid) {
+    File[] threads = new File("/proc/" + pid + "/task").listFiles();
+    return threads == null
+        ? 0
+        : Stream.of(threads).mapToDouble(it -> ifCompiler(it.toPath())).sum();
+  }
+
+  private static double ifCompiler(Path thread) {
+    try {
+      boolean compiles = Files.readString(thread.resolve("comm")).contains("CompilerThre");
+      return compiles ? cpuSecondsIn(thread.resolve("stat")) : 0;
+    } catch (IOException ended) {
+      return 0;
+    }
+  }
+
+  private static double cpuSecondsIn(Path stat) throws IOException {
     if (!Files.exists(stat)) {
       return -1;
     }

@@ -276,7 +276,7 @@ final class OptionsParser {
   private void featuresDefaults() {
     rows = given.contains("--rows") ? rows : FeatureOptions.ALL_ROWS;
     rounds = given.contains("--rounds") ? rounds : smoke ? 1 : 3;
-    prewarm = given.contains("--prewarm") ? prewarm : smoke ? 0 : 30;
+    prewarm = given.contains("--prewarm") ? prewarm : smoke ? 0 : 25;
     measure = given.contains("--measure") ? measure : 1;
     if (profile != null) { // Otherwise the recorder blames the nearest safepoint.
       jvm.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+DebugNonSafepoints"));

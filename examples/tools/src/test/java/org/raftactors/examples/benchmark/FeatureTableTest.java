@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.benchmark.FeatureRow.Side;
@@ -79,6 +82,17 @@ class FeatureTableTest {
             line -> assertThat(line).contains("| a |", "**failed**", "NoSuchElementException"),
             line -> assertThat(line).contains("| b |", "| 2.00 (2.00 to 2.00) |"),
             line -> assertThat(line).contains("| c | Title | 5.00/s", "q has failed"));
+  }
+
+  @Test
+  @Tag("long")
+  void profile_isWrittenForEachJvm() throws Exception {
+    Profiles.record(
+        Map.of("own", ProcessHandle.current().pid()), directory.resolve("a b"), FeatureRows::help);
+
+    try (var recording = new RecordingFile(directory.resolve("a b/own.jfr"))) {
+      assertThat(recording.hasMoreEvents()).isTrue();
+    }
   }
 
   @Test
