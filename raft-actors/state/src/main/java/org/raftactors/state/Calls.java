@@ -245,7 +245,8 @@ public final class Calls<C> {
    * <p>A key gets a place only while it holds fewer than are free, so it has at most 8 of 16.
    * Retries get at least every fourth start. They include all calls of a key whose last attempt has
    * failed, and calls that have waited on disk. For a retry, only the free places among the three
-   * quarters for retries count, so the retries of one key have at most 6 of 16.
+   * quarters for retries count, so the retries of one key have at most 6 of 16. With at least four
+   * places, one is kept for the retries of keys whose last attempt has failed within four seconds.
    *
    * <p>Once 128 threads of a kind have lost their places and still hang, further ones keep theirs.
    * Once {@code apply} has thrown at 256 outcomes of a kind in a partition, a node starts one
@@ -275,11 +276,11 @@ public final class Calls<C> {
    * Bounds the attempts of the kind that was added last, in the whole cluster and with all retries.
    * Calls that exceed the rate wait, and their deadlines still pass.
    *
-   * <p>Each of the cluster's N nodes spaces its attempts evenly, at an Nth of the rate. So in any
-   * time t, at most {@code attempts * (t + 100 ms) / period + N} attempts start, as long as all
-   * nodes know the same rate and the same N. A node lends no unused share and saves none, so the
-   * calls of one partition get at most an Nth. For spawned groups, the rate holds in each actor
-   * system.
+   * <p>Each node spaces its attempts evenly, at the part of the rate that equals its part of the
+   * keys that it leads. Applications with the same kind have equal parts. So in any time t, at most
+   * {@code attempts * (t + 100 ms) / period + N} attempts start on N nodes, as long as they know
+   * the same rate. A node lends no unused share and saves none. The leader of a sole partition or
+   * of a group has the whole rate, and the groups in one actor system share it.
    *
    * @param attempts the attempts that may start in a period, at least 1
    * @param period from 1 ms to a day

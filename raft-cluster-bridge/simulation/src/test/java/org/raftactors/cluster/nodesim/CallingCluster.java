@@ -67,15 +67,27 @@ final class CallingCluster implements AutoCloseable {
 
   private final Map<Machine, RaftClient<String, String, String>> clients = new HashMap<>();
 
+  /** The attempts of charges in a second, or 0. */
+  private final int rate;
+
   CallingCluster(int count) {
-    Map<String, Object> settings = Map.of(StateDisk.SETTING, true);
+    this(count, SteeredCluster.PARTITIONS.size(), 0);
+  }
+
+  CallingCluster(int count, int partitions, int rate) {
+    this.rate = rate;
+    Map<String, Object> settings =
+        new HashMap<>(Map.of(StateDisk.SETTING, true, "raft-actors.node.partitions", partitions));
+    if (rate > 0) {
+      settings.put("raft-actors.leader-balancing.enabled", "off");
+    }
     nodes = new SteeredCluster(count, settings, false);
     nodes.site.machines().forEach(this::install);
     nodes.start();
   }
 
   private void install(Machine machine) {
-    Calls<String> calls =
+    Calls<String> unlimited =
         Calls.of(String.class)
             .onAsync("mail", Mail.class, (call, mail) -> refuse())
             .onAsync(
@@ -85,6 +97,7 @@ final class CallingCluster implements AutoCloseable {
                   tried.add(key);
                   return provider.apply(machine, key);
                 });
+    Calls<String> calls = rate == 0 ? unlimited : unlimited.rate(rate, Duration.ofSeconds(1));
     machine.install(
         process -> {
           var application =

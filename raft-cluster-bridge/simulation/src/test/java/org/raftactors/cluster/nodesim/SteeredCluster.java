@@ -49,7 +49,7 @@ final class SteeredCluster implements AutoCloseable {
    */
   SteeredCluster(int nodes, Map<String, Object> settings, boolean withClients) {
     Map<String, Object> all = new TreeMap<>(settings);
-    all.put("raft-actors.node.partitions", PARTITIONS.size());
+    all.putIfAbsent("raft-actors.node.partitions", PARTITIONS.size());
     all.put("raft-actors.sleep.after", "2s");
     Chronicle chronicle = new Chronicle(world, "a");
     site = new Site(world, new Shape(nodes, 3, 1_000_000, all), chronicle::observer);

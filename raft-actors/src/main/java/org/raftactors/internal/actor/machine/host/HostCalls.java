@@ -62,6 +62,9 @@ final class HostCalls implements BackgroundDuty, CallSweep.Host {
     } else if (attempts == null) {
       attempts = blueprint.environment().attempts().apply(system);
       attempts.register(stored.kinds());
+      if (blueprint.node().id().isPresent()) {
+        attempts.notePartition(stored.kinds(), blueprint.spec().partition().value());
+      }
     }
     boolean held = host.held().getAsBoolean();
     long logMillis = host.logMillis().getAsLong();

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -26,6 +27,17 @@ import org.raftactors.internal.support.tracing.Tracing;
  * limits have one runner. It has no thread and no timer until a call is made. Thread-safe.
  */
 public final class Attempts implements Extension {
+
+  /** Divides the rate of a kind among the nodes of a cluster. */
+  public interface Shares {
+    /**
+     * Returns the part of the rate that this node may use.
+     *
+     * @param led the keys that it leads, where a partition with all keys counts as 1
+     * @param partitions those that have had a replica with a handler of the kind here
+     */
+    double of(double led, Set<Long> partitions);
+  }
 
   private static final ExtensionId<Attempts> ID =
       new ExtensionId<>() {
@@ -49,7 +61,8 @@ public final class Attempts implements Extension {
   private final Map<CallRunner.Limits, CallRunner> runners = new LinkedHashMap<>();
   private volatile BooleanSupplier holdsNode = () -> true;
   private volatile Predicate<String> isPaused = kind -> false;
-  private volatile IntSupplier nodes = () -> 1;
+  private final Map<String, Set<Long>> partitionsOfKinds = new ConcurrentHashMap<>();
+  private volatile Shares shares = (led, partitions) -> led;
   private volatile boolean nodeStops;
   private volatile boolean nodeHasStopped;
   private boolean isClosed;
@@ -70,6 +83,17 @@ public final class Attempts implements Extension {
   /** Lists some kinds in the {@link #status} even before they have calls. */
   public void register(List<CallKind> kinds) {
     kinds.forEach(kind -> runnerOf(CallRunner.Limits.of(kind)));
+  }
+
+  /** Notes that a partition of the node has some kinds, which decides who shares their rates. */
+  public void notePartition(List<CallKind> kinds, long partition) {
+    for (CallKind kind : kinds) {
+      if (kind.spacingNanos() > 0) {
+        partitionsOfKinds
+            .computeIfAbsent(kind.name(), any -> ConcurrentHashMap.newKeySet())
+            .add(partition);
+      }
+    }
   }
 
   synchronized CallRunner runnerOf(CallRunner.Limits limits) {
@@ -97,19 +121,18 @@ public final class Attempts implements Extension {
    * and under a lock, before each attempt and once a second, so they must be quick.
    *
    * @param isKindPaused holds back the node's replicas, but no groups
-   * @param numberOfNodes the nodes that share each rate
    */
-  public void followCluster(Predicate<String> isKindPaused, IntSupplier numberOfNodes) {
+  public void followCluster(Predicate<String> isKindPaused, Shares ofRates) {
     isPaused = isKindPaused;
-    nodes = numberOfNodes;
+    shares = ofRates;
   }
 
   boolean isPaused(String kind) {
     return isPaused.test(kind);
   }
 
-  int nodes() {
-    return Math.max(1, nodes.getAsInt());
+  double shareOfNode(String kind, double led) {
+    return led == 0 ? 0 : shares.of(led, partitionsOfKinds.getOrDefault(kind, Set.of()));
   }
 
   boolean holdsNode() {

@@ -23,12 +23,15 @@ import org.raftactors.internal.core.step.StepBound;
  * and belongs to the holder of its {@link CallRunner}'s lock.
  *
  * <p>The first attempts of healthy keys wait in the line {@code fresh}. All others are retries: the
- * young calls that have failed or whose keys are marked wait in {@code repeated}, and the calls
- * from disk in {@code old}. Those two lines take turns.
+ * young calls that have failed or whose keys are marked wait in {@code quick} or {@code slow}, by
+ * the time that their key's last failure has taken, and the calls from disk in {@code old}. Those
+ * three lines take turns.
  *
  * <p>A young call that fails pauses on the heap. An old call that fails is postponed on disk, for
  * up to a minute. So that a provider's return is noticed sooner, some postponed call is tried every
- * few seconds, and the success of a call that has waited ends all postponements.
+ * few seconds, and the success of a call that has waited ends all postponements. While other
+ * attempts are slow, a turn on disk may take hours, so a call that fails quickly stays on the heap
+ * at any age.
  */
 final class CallSchedule {
 
@@ -52,14 +55,21 @@ final class CallSchedule {
   final Places places;
   final Failures failures = new Failures();
 
+  private final String kind;
+  private final Attempts attempts;
   private final Pace pace;
   private final CallEnvironment environment;
   private final Obstacles obstacles = new Obstacles();
   private final Set<CallQueue> queues = new LinkedHashSet<>();
   private final Map<String, Job> jobs = new LinkedHashMap<>();
   private final Line fresh;
-  private final Line repeated;
+  private final Line quick;
+  private final Line slow;
   private final Line old;
+
+  /** The lines of retries. The one that has had the last turn comes last. */
+  private final List<Line> retries;
+
   private final TreeSet<Job> paused =
       new TreeSet<>(
           Comparator.<Job>comparingLong(job -> job.until).thenComparingLong(job -> job.number));
@@ -69,16 +79,20 @@ final class CallSchedule {
   private long repeatedAt;
   private long hurriedAt;
   private long freshInARow;
-  private boolean lastRetryWasOld;
+
   private boolean hasLeak;
 
   CallSchedule(CallRunner.Limits limits, Attempts attempts) {
     this.environment = attempts.environment;
     this.places = new Places(limits.places(), environment.maxHeapBytes());
-    this.pace = new Pace(limits.spacingNanos(), attempts);
+    this.pace = new Pace(limits.spacingNanos(), environment.nanos());
+    this.kind = limits.kind();
+    this.attempts = attempts;
     this.fresh = new Line(places);
-    this.repeated = new Line(places);
+    this.quick = new Line(places);
+    this.slow = new Line(places);
     this.old = new Line(places);
+    this.retries = new ArrayList<>(List.of(old, quick, slow));
     this.repeatedAt = environment.nanos();
     this.hurriedAt = repeatedAt;
   }
@@ -88,12 +102,30 @@ final class CallSchedule {
   }
 
   /**
+   * Lets the rate follow the keys that are led from here. Each key has one leader, so the shares of
+   * all nodes add up to the rate without any message between them. A group has all keys.
+   */
+  void shareRate() {
+    if (!pace.hasRate()) {
+      return;
+    }
+    double ofNode = 0;
+    double ofGroups = 0;
+    for (CallQueue queue : queues) {
+      ofNode += queue.sweep.isOfNode() ? queue.sweep.partOfKeys() : 0;
+      ofGroups += queue.sweep.isOfNode() ? 0 : queue.sweep.partOfKeys();
+    }
+    pace.share(Math.min(1, ofGroups + attempts.shareOfNode(kind, ofNode)), environment.nanos());
+  }
+
+  /**
    * On a node, its running attempts go on, because their outcomes reach the next leader. In a group
    * they do not, so the next leader must not wait for these attempts, nor for their places.
    */
   void close(CallQueue queue) {
     queue.isClosed = true;
     queues.remove(queue);
+    shareRate();
     boolean isOfGroup = !queue.sweep.isOfNode();
     select(job -> job.queue == queue && (job.line != null || isOfGroup)).forEach(this::forget);
     if (isOfGroup && queue.running > 0) {
@@ -114,7 +146,8 @@ final class CallSchedule {
     if (stored.deadlineMillis() <= now - OVERDUE_MILLIS) {
       queue.noteTrouble(stored.call(), Cause.PAST_DEADLINE, "");
       if (stored.deadlineMillis() > queue.sweep.logMillis()) {
-        failures.failed(stored.call(), environment.nanos()); // Another leader might attempt it.
+        // Another leader might attempt it.
+        failures.failed(stored.call(), false, environment.nanos());
       }
     }
     return stored.deadlineMillis() <= now;
@@ -123,13 +156,17 @@ final class CallSchedule {
   /** Takes a call that was just committed. Returns false if it is left on disk. */
   boolean add(CallQueue queue, StoredCall stored) {
     PendingCall call = stored.call();
-    Line line = failures.marks(call) ? repeated : fresh;
+    Line line = failures.marks(call) ? lineOfRetry(call) : fresh;
     if (line.hasRoomFor(queue, call.key()) && !queue.isClosed && !jobs.containsKey(call.id())) {
       enter(line, queue, stored);
       return true;
     }
     leaveOnDisk(queue, call, true);
     return false;
+  }
+
+  private Line lineOfRetry(PendingCall call) {
+    return failures.marksAsSlow(call) ? slow : quick;
   }
 
   private Job enter(Line line, CallQueue queue, StoredCall stored) {
@@ -223,8 +260,7 @@ final class CallSchedule {
   /** Lets a queue go on, after anything that may have held it up. */
   void resume(CallQueue queue) {
     fresh.resume(queue);
-    repeated.resume(queue);
-    old.resume(queue);
+    retries.forEach(line -> line.resume(queue));
     readAhead(queue);
   }
 
@@ -267,14 +303,19 @@ final class CallSchedule {
   }
 
   private @Nullable Job next() {
-    Job first = fresh.peek(places.freeForFirsts());
+    int reserve = quick.isEmpty() ? 0 : places.reserve();
+    Job first = fresh.peek(places.freeForFirsts() - reserve);
     if (first != null && freshInARow < STARTS_FOR_A_RETRY - 1) {
       return first;
     }
-    int free = places.freeForRetries();
-    Job retry = (lastRetryWasOld ? repeated : old).peek(free);
-    retry = retry == null ? (lastRetryWasOld ? old : repeated).peek(free) : retry;
-    return retry == null ? first : retry;
+    for (Line line : retries) {
+      Job retry =
+          line.peek(line == quick ? places.freeForQuick() : places.freeForRetries() - reserve);
+      if (retry != null) {
+        return retry;
+      }
+    }
+    return first;
   }
 
   /** Gives a place to the next job, or returns null. */
@@ -287,7 +328,7 @@ final class CallSchedule {
       if (hasExpired) {
         moveToDisk(job, false); // Its deadline's command deletes it, unless this clock is wrong.
       } else {
-        take(job, line != fresh, now);
+        take(job, line, now);
       }
       if (job.isOld) {
         readAhead(job.queue);
@@ -299,16 +340,20 @@ final class CallSchedule {
     return null;
   }
 
-  private void take(Job job, boolean isRetry, long now) {
+  private void take(Job job, Line line, long now) {
+    boolean isRetry = line != fresh;
     if (hasLeak && job.queue.outcomesWait()) {
       hasLeak = false;
       moveToEnd(job.queue);
     }
     repeatedAt = job.isOld || job.failures > 0 ? now : repeatedAt;
     freshInARow = isRetry ? 0 : freshInARow + 1;
-    lastRetryWasOld = isRetry ? job.isOld : lastRetryWasOld;
+    if (retries.remove(line)) {
+      retries.add(line);
+    }
+    job.startedAt = now;
     pace.started(now);
-    places.take(job, isRetry);
+    places.take(job, isRetry, line == quick);
   }
 
   /** Tells whether one attempt may start although its partition has too many refused outcomes. */
@@ -358,17 +403,21 @@ final class CallSchedule {
 
   /** Notes a failed attempt, which makes retries of the other calls of its key. */
   void noteTrouble(Job job, Cause cause, String exception) {
-    failures.failed(job.call, environment.nanos());
+    long now = environment.nanos();
+    failures.failed(job.call, job.isSlow(now), now);
     if (!job.isOutdated) {
       job.queue.noteTrouble(job.call, cause, exception);
     }
-    for (Job other : fresh.readyOf(job.queue, job.call.key())) {
-      fresh.remove(other);
-      if (repeated.hasRoomFor(job.queue, job.call.key())) {
-        repeated.admit(other);
-        repeated.isReady(other);
-      } else {
-        moveToDisk(other, true);
+    Line line = lineOfRetry(job.call);
+    for (Line from : line == slow ? List.of(fresh, quick) : List.of(fresh)) {
+      for (Job other : from.readyOf(job.queue, job.call.key())) {
+        from.remove(other);
+        if (line.hasRoomFor(job.queue, job.call.key())) {
+          line.admit(other);
+          line.isReady(other);
+        } else {
+          moveToDisk(other, true);
+        }
       }
     }
   }
@@ -382,23 +431,32 @@ final class CallSchedule {
     if (job.isOld) {
       job.queue.ahead = Math.max(1, job.queue.ahead / 2);
     }
+    Line line = lineOfRetry(job.call);
     if (job.isOutdated || job.queue.isClosed) {
       forget(job);
       job.queue.old.postpone(job.call.position(), job.queue.ageOf(job.call));
       reviewLater();
     } else if (job.hasTimedOut
-        || job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS
-        || !repeated.hasRoomFor(job.queue, job.call.key())) {
+        || isTooOldFor(line, job, now)
+        || !line.hasRoomFor(job.queue, job.call.key())) {
       moveToDisk(job, false);
     } else {
-      long pause = Math.min(LONGEST_PAUSE.toNanos(), FIRST_PAUSE << Math.min(job.failures, 10));
+      long pause =
+          job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS
+              ? POSTPONEMENT / 2
+              : Math.min(LONGEST_PAUSE.toNanos(), FIRST_PAUSE << Math.min(job.failures, 10));
       job.until = now + pause + environment.random().nextLong(pause / 4);
       job.failures++;
       job.isOld = false;
-      repeated.admit(job);
+      line.admit(job);
       paused.add(job);
       reviewLater();
     }
+  }
+
+  private boolean isTooOldFor(Line line, Job job, long now) {
+    boolean othersAreSlow = failures.wereSlowLately(now) || places.runsSlowAttempt(now);
+    return job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS && !(line == quick && othersAreSlow);
   }
 
   private void reviewLater() {
@@ -412,7 +470,7 @@ final class CallSchedule {
     while (!paused.isEmpty() && paused.first().until <= now) {
       Job job = paused.first();
       paused.remove(job);
-      repeated.isReady(job);
+      Objects.requireNonNull(job.line).isReady(job);
     }
     if (nextReview <= now) {
       review(now);
@@ -425,11 +483,8 @@ final class CallSchedule {
   /** Also notices what no event announces: a lost leadership, and the end of a node's hold. */
   private void review(long now) {
     queues.stream().filter(queue -> !queue.sweep.leads()).toList().forEach(this::close);
-    select(
-            job ->
-                job.line != null
-                    && !job.isOld
-                    && job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS)
+    shareRate();
+    select(job -> job.line != null && !job.isOld && isTooOldFor(job.line, job, now))
         .forEach(job -> moveToDisk(job, true));
     if (now - hurriedAt >= POSTPONEMENT) {
       hurryAll(now);

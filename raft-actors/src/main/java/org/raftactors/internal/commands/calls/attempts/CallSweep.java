@@ -106,15 +106,35 @@ public final class CallSweep implements StoredCalls.Listener {
   public void start() {
     stored.listen(this);
     maySweep = !stored.mayExist();
+    shareRates();
     if (!maySweep) {
       survey(null);
       after(
           GRACE,
           () -> {
             maySweep = true;
+            shareRates();
             resumeAll();
           });
     }
+  }
+
+  /** A partition earns its part of a rate even while it has no call. */
+  private void shareRates() {
+    for (CallKind kind : kinds) {
+      if (kind.spacingNanos() > 0) {
+        queueOf(kind.name()).runner.change(CallSchedule::shareRate);
+      }
+    }
+  }
+
+  /**
+   * Returns the part of all keys that this leader has. That counts only after the previous leader
+   * has surely stopped its attempts.
+   */
+  double partOfKeys() {
+    long span = leader.range().last() - leader.range().first();
+    return maySweep && leads() ? ((span >>> 11) + 1) * 0x1p-53 : 0;
   }
 
   /** Starts no more attempts. {@link CallSchedule#close} says what becomes of the others. */

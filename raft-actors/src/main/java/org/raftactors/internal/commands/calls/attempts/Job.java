@@ -1,5 +1,6 @@
 package org.raftactors.internal.commands.calls.attempts;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
@@ -9,6 +10,9 @@ import org.raftactors.internal.commands.calls.StoredCall;
  * its way. Only the holder of its runner's lock may use the fields that change.
  */
 final class Job {
+
+  /** An attempt that takes so long is slow. */
+  private static final long SLOW_NANOS = Duration.ofSeconds(4).toNanos();
 
   final CallQueue queue;
   final PendingCall call;
@@ -21,6 +25,9 @@ final class Job {
   boolean isOld;
 
   int failures;
+
+  /** The monotonic time at which its last attempt has begun. */
+  long startedAt;
 
   /** The monotonic time at which its pause or its attempt ends, or at which it is abandoned. */
   long until;
@@ -54,6 +61,11 @@ final class Job {
 
   long bytes() {
     return stored.request().length + 2L * call.key().length();
+  }
+
+  /** Tells whether its attempt has timed out, or has taken long. */
+  boolean isSlow(long now) {
+    return hasTimedOut || now - startedAt >= SLOW_NANOS;
   }
 
   boolean isHanging() {

@@ -47,6 +47,10 @@ final class Line {
     return ofQueue == null ? null : ofQueue.keys.get(key);
   }
 
+  boolean isEmpty() {
+    return count == 0;
+  }
+
   boolean hasRoom() {
     return count < LONGEST.get() && bytes < HEAVIEST;
   }

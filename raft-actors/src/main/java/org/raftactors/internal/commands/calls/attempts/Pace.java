@@ -3,8 +3,9 @@ package org.raftactors.internal.commands.calls.attempts;
 import java.time.Duration;
 
 /**
- * Spaces the starts of one kind on a node, at that node's share of the rate. It begins without
- * credit, so that a node gains nothing by restarting. Belongs to a {@link CallSchedule}.
+ * Spaces the starts of one kind on a node, at that node's share of the rate. It earns starts only
+ * while it has a share, and begins with none, so that nothing is gained by restarting or by moving
+ * leaders. Belongs to a {@link CallSchedule}.
  */
 final class Pace {
 
@@ -12,15 +13,16 @@ final class Pace {
   private static final long CREDIT_NANOS = Duration.ofMillis(100).toNanos();
 
   private final long spacingNanos;
-  private final Attempts attempts;
+  private double share;
 
-  /** The time for which the last start has counted. */
-  private long last;
+  /** The time that is saved for starts, each of which costs the spacing. */
+  private double saved;
 
-  Pace(long spacingNanos, Attempts attempts) {
+  private long savedAt;
+
+  Pace(long spacingNanos, long now) {
     this.spacingNanos = spacingNanos;
-    this.attempts = attempts;
-    this.last = attempts.environment.nanos();
+    this.savedAt = now;
   }
 
   boolean hasRate() {
@@ -29,10 +31,22 @@ final class Pace {
 
   /** Returns the earliest time of the next start. */
   long nextStart() {
-    return hasRate() ? last + spacingNanos * attempts.nodes() : Long.MIN_VALUE;
+    if (!hasRate() || saved >= spacingNanos) {
+      return Long.MIN_VALUE;
+    }
+    double wait = Math.ceil((spacingNanos - saved) / share);
+    return wait > Long.MAX_VALUE / 4.0 ? Long.MAX_VALUE : savedAt + (long) wait;
+  }
+
+  /** Takes the part of the rate, from 0 to 1, that the node has from now on. */
+  void share(double next, long now) {
+    saved = Math.min(saved + share * (now - savedAt), spacingNanos + next * CREDIT_NANOS);
+    savedAt = now;
+    share = next;
   }
 
   void started(long now) {
-    last = Math.max(nextStart(), now - CREDIT_NANOS);
+    share(share, now);
+    saved -= spacingNanos;
   }
 }

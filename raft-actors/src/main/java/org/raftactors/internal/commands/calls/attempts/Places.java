@@ -17,8 +17,11 @@ import java.util.Set;
  *
  * <p>A node cannot tell which calls will fail before their keys have failed. Five keys that begin
  * to hang together can therefore fill all of 16 places for one timeout, and for another minute if
- * their handler ignores it. In return for that bound, one busy key gets only half of the places. A
- * call that has waited for more than a minute takes turns with the other keys of its kind and age.
+ * their handler ignores it. In return for that bound, one busy key gets only half of the places.
+ *
+ * <p>A retry is <i>quick</i> if its key's last attempt has failed quickly. While one waits, all
+ * other attempts leave it a place, unless there are fewer than four. So keys that hang do not delay
+ * it, however many they are.
  */
 final class Places {
 
@@ -27,8 +30,10 @@ final class Places {
   /** The requests of a kind's running attempts take one of so many parts of the heap. */
   private static final int PARTS_OF_HEAP = 32;
 
+  private static final int LEAST_WITH_RESERVE = 4;
+
   /** The places of one attempt. A large request takes several. */
-  private record Share(String key, int places, boolean isRetry) {}
+  private record Share(String key, int places, boolean isRetry, boolean isQuick) {}
 
   private record Rest(Share share, long until) {}
 
@@ -40,6 +45,7 @@ final class Places {
   private final ArrayDeque<Rest> restsOfRetries = new ArrayDeque<>(0);
   private int taken;
   private int takenByRetries;
+  private int takenByQuick;
 
   Places(int size, long heapBytes) {
     this.size = size;
@@ -62,9 +68,23 @@ final class Places {
     return Math.min(size - taken, Math.max(1, 3 * size / 4) - takenByRetries);
   }
 
+  /** Returns the places that other attempts must leave free while a quick retry waits. */
+  int reserve() {
+    return size >= LEAST_WITH_RESERVE && takenByQuick == 0 ? 1 : 0;
+  }
+
+  int freeForQuick() {
+    return Math.max(freeForRetries(), Math.min(reserve(), freeForFirsts()));
+  }
+
+  boolean runsSlowAttempt(long now) {
+    return !running.isEmpty() && running.keySet().iterator().next().isSlow(now);
+  }
+
   /** A large request may take more places than are free, so that small ones cannot pass it. */
-  void take(Job job, boolean isRetry) {
-    Share share = new Share(job.call.key(), 1 + (int) (job.bytes() / bytesOfPlace), isRetry);
+  void take(Job job, boolean isRetry, boolean isQuick) {
+    int places = 1 + (int) (job.bytes() / bytesOfPlace);
+    Share share = new Share(job.call.key(), places, isRetry, isQuick);
     running.put(job, share);
     job.queue.running++;
     add(share, share.places());
@@ -73,6 +93,7 @@ final class Places {
   private void add(Share share, int places) {
     taken += places;
     takenByRetries += share.isRetry() ? places : 0;
+    takenByQuick += share.isQuick() ? places : 0;
     byKey.merge(share.key(), places, (held, more) -> held + more == 0 ? null : held + more);
   }
 
@@ -89,7 +110,11 @@ final class Places {
     job.queue.running--;
     ArrayDeque<Rest> rests = share.isRetry() ? restsOfRetries : restsOfFirsts;
     if (hasFailed) {
-      rests.add(new Rest(share, now + REST_NANOS));
+      // The place of a quick failure is the one that its retry gets.
+      Share resting = new Share(share.key(), share.places(), share.isRetry(), !job.isSlow(now));
+      free(share);
+      add(resting, resting.places());
+      rests.add(new Rest(resting, now + REST_NANOS));
     } else {
       free(share);
       if (!rests.isEmpty()) {

@@ -99,10 +99,10 @@ class CallLogTest {
     partition.call("fax", "b");
     time.pass(100);
     attempts.holdNodeWhile(() -> false);
-    attempts.followCluster(kind -> true, () -> 1);
+    attempts.followCluster(kind -> true, (led, partitions) -> led);
     time.pass(100);
     partition.block("b", true);
-    attempts.followCluster(kind -> false, () -> 1);
+    attempts.followCluster(kind -> false, (led, partitions) -> led);
     time.pass(100);
 
     assertThat(linesAbout("fax"))

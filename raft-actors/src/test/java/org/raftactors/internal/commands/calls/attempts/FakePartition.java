@@ -41,12 +41,13 @@ import org.raftactors.internal.support.util.KeySpace;
  */
 final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
 
-  private static final KeySpace KEYS = new KeySpace(1);
+  static final KeySpace KEYS = new KeySpace(1);
   private static final KeyRange ALL = new KeyRange(KEYS, 0, -1);
 
   /** The commands that have ended calls. */
   final List<String> outcomes = Collections.synchronizedList(new ArrayList<>());
 
+  KeyRange range = ALL;
   Codec<String> commands = PlainCodecs.TEXT;
   Duration commitTime = Duration.ofMillis(2);
   Runnable beforeBatchEnds = () -> {};
@@ -93,7 +94,7 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
     var leader =
         new CallSweep.Leader(
             number,
-            ALL,
+            range,
             leads::get,
             this,
             isOfNode,

@@ -8,9 +8,12 @@ import static org.raftactors.internal.commands.calls.attempts.Charges.refuse;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.internal.commands.calls.attempts.Charges.Try;
 
@@ -108,6 +111,34 @@ class KeyTurnsTest {
     time.pass(10);
 
     assertThat(partition.outcomes).hasSize(8);
+  }
+
+  /** A provider may also hang until the handler's own timeout, which is shorter than the kind's. */
+  @ParameterizedTest
+  @CsvSource({"30, false", "30, true", "600, false"})
+  void retriesOfAHealthyKey_waitLessThanAMinute_whileThousandsOfKeysHang(
+      int timeoutSeconds, boolean failsByItself) {
+    var led = node.partition(2, kind -> kind.withLimit(16, Duration.ofSeconds(timeoutSeconds)));
+    Function<String, CompletionStage<?>> bad =
+        key ->
+            failsByItself ? time.answerIn(10_000, key).thenCompose(it -> refuse(key)) : hang(key);
+    node.provider = key -> key.equals("good") ? refuse(key) : bad.apply(key);
+    led.lead().call(CHARGE, "good");
+    time.pass(1);
+    for (int i = 0; i < 10; i++) {
+      led.calls(CHARGE, "bad", 3_000);
+      time.pass(60);
+    }
+    node.provider = key -> key.equals("good") ? completedFuture(key) : bad.apply(key);
+    time.pass(45);
+
+    assertThat(led.outcomes).containsExactly("good");
+    long before = 0;
+    for (Try each : node.tries.stream().filter(it -> it.key().equals("good")).toList()) {
+      assertThat(each.millis() - before).isLessThan(60_000);
+      before = each.millis();
+    }
+    assertThat(node.status().running()).as("the places of the others").isGreaterThan(10);
   }
 
   @ParameterizedTest

@@ -1,9 +1,12 @@
 package org.raftactors.cluster.internal.operations.calls;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
@@ -11,14 +14,18 @@ import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
 import org.raftactors.cluster.internal.runtime.state.MapChanges;
 import org.raftactors.cluster.internal.runtime.state.NodeState;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.pekko.OwnActors;
 
 /**
- * Tells a node's attempts whether they are held, which kinds are paused, and how many nodes share a
- * rate. Thread-safe; nothing is durable.
+ * Tells a node's attempts whether they are held, which kinds are paused, and which part of a rate
+ * it has. Thread-safe; nothing is durable.
  */
 public final class NodeCalls {
+
+  /** A greater share is the whole rate, apart from rounding. */
+  private static final double ALL = 0.999_999;
 
   private final ActorSystem<?> system;
   private final NodeState state;
@@ -33,7 +40,7 @@ public final class NodeCalls {
   }
 
   public void install() {
-    Attempts.get(system).followCluster(kind -> state.routingMap().pausesCalls(kind), this::nodes);
+    Attempts.get(system).followCluster(kind -> state.routingMap().pausesCalls(kind), this::share);
     Attempts.get(system).holdNodeWhile(() -> !knowsTheMap() || state.holdsCalls());
   }
 
@@ -57,8 +64,27 @@ public final class NodeCalls {
     var unusedEnd = isPresent.thenAccept(yes -> hasCaughtUp.compareAndSet(false, yes));
   }
 
-  private int nodes() {
-    var all = state.routingMap().nodes().stream();
-    return (int) Math.max(1, all.filter(node -> node.standing() != NodeStanding.GONE).count());
+  /**
+   * Each application that has the kind, and each partition that was created by name, has all keys.
+   * A node of release 0.8.0 takes an Nth of the rate as soon as it leads any of them.
+   */
+  private double share(double led, Set<Long> partitions) {
+    ClusterMap map = state.routingMap();
+    Set<Optional<String>> applications = new HashSet<>();
+    for (long id : partitions) {
+      Optional.ofNullable(map.partition(new PartitionId(id)))
+          .ifPresent(partition -> applications.add(partition.application()));
+    }
+    long named =
+        applications.contains(Optional.empty())
+            ? map.partitions().all().stream()
+                .filter(each -> each.application().isEmpty() && each.name().isPresent())
+                .count()
+            : 0;
+    double share = led / Math.max(1, applications.size() + named);
+    long nodes = map.nodes().stream().filter(it -> it.standing() != NodeStanding.GONE).count();
+    return share > ALL || map.level() >= FormatLevel.NEWEST
+        ? share
+        : Math.min(share, 1.0 / Math.max(1, nodes));
   }
 }
