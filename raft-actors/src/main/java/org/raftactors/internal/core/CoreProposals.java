@@ -30,9 +30,15 @@ public final class CoreProposals {
    * @return true also if it is too large
    */
   public boolean refuses(int length, int ahead, long bytesAhead, long now) {
+    return refuses(length, false, ahead, bytesAhead, now);
+  }
+
+  /** The same for a command that may be {@linkplain Proposal#isPromised promised}. */
+  public boolean refuses(int length, boolean promised, int ahead, long bytesAhead, long now) {
     state.beginStep(now);
     long sizeAhead = bytesAhead + (long) ahead * LogEntry.OVERHEAD_BYTES;
-    return replica.proposals.refuses(length, ahead, sizeAhead, replica.transfers.isActive());
+    return replica.proposals.refuses(
+        length, promised, ahead, sizeAhead, replica.transfers.isActive());
   }
 
   /** {@return nanoseconds after which a proposal that was refused as overloaded may find room} */
@@ -76,6 +82,28 @@ public final class CoreProposals {
    */
   public void evaluated(Round round, List<Payload> records, long now) {
     steps.run(now, () -> replica.evaluated(round, records));
+  }
+
+  /**
+   * Takes the other answer to {@link Effect.Evaluate}, by which the round has not run. The
+   * proposals of callers then wait for {@link #releaseCallers}.
+   */
+  public void holdCallers(Round round, long now) {
+    steps.run(now, () -> replica.proposals.holdCallers(round));
+  }
+
+  public void releaseCallers(long now) {
+    steps.run(now, replica.proposals::releaseCallers);
+  }
+
+  /** {@return the index at which the log ends without the proposals that have gathered} */
+  public long lastAppendedIndex() {
+    return state.log.lastIndex();
+  }
+
+  /** Tells whether a promised proposal was admitted, and is not in the log yet. */
+  public boolean waits(Proposal promised) {
+    return replica.proposals.waits(promised);
   }
 
   /** Tells whether this replica leads, and neither hands over nor is sealed. */

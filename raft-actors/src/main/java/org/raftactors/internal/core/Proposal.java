@@ -14,6 +14,8 @@ import org.raftactors.internal.core.membership.Fence;
  * @param generation of the key range that it was routed by, or {@link Fence#UNFENCED}
  * @param fromMillis the earliest time that its entry may have
  * @param untilMillis its entry must have an earlier time than this
+ * @param isPromised true for work that earlier commands have promised, such as a message or a due
+ *     command. It goes before the commands of callers
  */
 public record Proposal(
     Payload payload,
@@ -21,11 +23,18 @@ public record Proposal(
     EntryKind kind,
     long generation,
     long fromMillis,
-    long untilMillis) {
+    long untilMillis,
+    boolean isPromised) {
 
-  /** A proposal whose entry may have any time. */
+  /** A caller's proposal whose entry may have any time. */
   public Proposal(Payload payload, Object waiter, EntryKind kind, long generation) {
-    this(payload, waiter, kind, generation, Long.MIN_VALUE, Long.MAX_VALUE);
+    this(payload, waiter, kind, generation, Long.MIN_VALUE, Long.MAX_VALUE, false);
+  }
+
+  /** Makes a promised exactly-once proposal, whose entry may have any time. */
+  public static Proposal promised(Payload payload, Object waiter, long generation) {
+    return new Proposal(
+        payload, waiter, EntryKind.HOSTED, generation, Long.MIN_VALUE, Long.MAX_VALUE, true);
   }
 
   /**

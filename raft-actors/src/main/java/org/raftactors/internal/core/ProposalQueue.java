@@ -36,6 +36,13 @@ final class ProposalQueue {
     appended += commands;
   }
 
+  /** Notes that proposals which were admitted at {@code since} must go on waiting. */
+  void held(long since, long now) {
+    if (now - since > limit / 2) {
+      congestedUntil = now + limit;
+    }
+  }
+
   void applied(long index, long now) {
     long before = appended;
     while (!batches.isEmpty() && batches.getFirst().lastIndex() <= index) {

@@ -21,7 +21,9 @@ import org.raftactors.internal.core.step.StepBound;
  * Whatever was refused has left no trace. A leader with a full disk refuses proposals earlier, in
  * {@code ProposalIntake}.
  *
- * <p>A leader that records outcomes turns what gathered into a {@link Round} first.
+ * <p>A leader that records outcomes turns what gathered into a {@link Round} first. {@linkplain
+ * Proposal#isPromised Promised} proposals go first there, so the callers that wait are no reason to
+ * refuse them.
  *
  * <p>While the log time {@linkplain LogClock#mayLeap may be about to leap}, a deadline that is
  * counted from it would come early. A round shows which commands use that time, so only they are
@@ -39,9 +41,10 @@ final class Proposals {
   private final ReplicaState state;
   private final ApplyPipeline applying;
 
-  private List<Proposal> gathered = new ArrayList<>();
+  private List<Gathered> gathered = new ArrayList<>();
   private long gatheredBytes;
-  private long gatheredSince;
+  private int gatheredPromised;
+  private long appliedAt = Long.MIN_VALUE;
 
   private final ArrayDeque<OpenBatch> openBatches = new ArrayDeque<>();
   private ProposalQueue queue;
@@ -74,6 +77,11 @@ final class Proposals {
     return gathered.size();
   }
 
+  @SuppressWarnings("ReferenceEquality") // Two proposals may be equal.
+  boolean waits(Proposal promised) {
+    return gatheredPromised > 0 && gathered.stream().anyMatch(each -> each.proposal == promised);
+  }
+
   long uncommittedBytes() {
     return gatheredBytes + state.log.bytesBetween(state.commitIndex(), state.log.lastIndex());
   }
@@ -90,7 +98,9 @@ final class Proposals {
   /** Returns whether what gathered should leave now rather than with the next write. */
   boolean mayFormEarly() {
     if (rounds != null) {
-      return hasGathered() && !rounds.isOpen() && applying.handedIndex() == state.log.lastIndex();
+      return (rounds.holdsCallers ? gatheredPromised > 0 : hasGathered())
+          && !rounds.isOpen()
+          && applying.handedIndex() == state.log.lastIndex();
     }
     return hasGathered() && openBatches.size() < state.settings.maxUncommittedBatches();
   }
@@ -119,22 +129,17 @@ final class Proposals {
   /**
    * The same for a command that nobody has looked at, behind some that are about to be proposed.
    */
-  boolean refuses(int length, int ahead, long bytesAhead, boolean transferring) {
+  boolean refuses(int length, boolean promised, int ahead, long bytesAhead, boolean transferring) {
     return state.configuration().fence().sealed()
-        || refusal(length, ahead, bytesAhead, transferring) != null;
+        || refusal(length, promised, ahead, bytesAhead, transferring) != null;
   }
 
   private void take(Proposal proposal, @Nullable Refusal refusal) {
     if (refusal != null) {
       reject(proposal, refusal);
     } else {
-      if (gathered.isEmpty()) {
-        gatheredSince = state.now();
-      }
-      if (rounds != null) {
-        rounds.admitted(state.now());
-      }
-      gathered.add(proposal);
+      gathered.add(new Gathered(proposal, state.now()));
+      gatheredPromised += proposal.isPromised() ? 1 : 0;
       gatheredBytes += size(proposal.payload().length());
     }
   }
@@ -148,10 +153,11 @@ final class Proposals {
       // The shell checks what clients send. A timer or ticket was admitted by the limit of its day.
       length = Math.min(length, state.settings.maxEntryBytes());
     }
-    return refusal(length, 0, 0, transferring);
+    return refusal(length, proposal.isPromised(), 0, 0, transferring);
   }
 
-  private @Nullable Refusal refusal(int length, int ahead, long bytesAhead, boolean transferring) {
+  private @Nullable Refusal refusal(
+      int length, boolean promised, int ahead, long bytesAhead, boolean transferring) {
     if (length > state.settings.maxEntryBytes()) {
       return Refusal.TOO_LARGE;
     }
@@ -168,12 +174,13 @@ final class Proposals {
       return state.refusalWithoutMachine();
     }
     long underWay = bytesAhead + uncommittedBytes();
+    // A promised entry may exceed the bound, or the small commands of callers could keep it out.
+    long needed = underWay + (promised ? 0 : size(length));
     boolean overloaded =
-        (underWay > 0 && underWay + size(length) > state.maxUncommittedBytes())
+        (underWay > 0 && needed > state.maxUncommittedBytes())
             || applying.backlogBytes() > state.maxApplyBacklogBytes();
-    return overloaded || queue.isFull(gathered.size() + ahead, state.now())
-        ? Refusal.OVERLOADED
-        : null;
+    int before = promised && rounds != null ? gatheredPromised : gathered.size();
+    return overloaded || queue.isFull(before + ahead, state.now()) ? Refusal.OVERLOADED : null;
   }
 
   /**
@@ -194,42 +201,48 @@ final class Proposals {
       refuseGathered(Refusal.CLOCK_LEAPT);
       return false;
     }
+    if (rounds != null && gatheredPromised > 0) {
+      rounds.order(gathered);
+    }
     long index = state.log.lastIndex();
     int count =
         rounds == null ? gathered.size() : Math.min(gathered.size(), Rounds.MOST_ENTRIES.get());
     List<LogEntry> entries = new ArrayList<>(count);
-    for (Proposal proposal : gathered.subList(0, count)) {
+    for (Gathered each : gathered.subList(0, count)) {
+      Proposal proposal = each.proposal;
       LogEntry entry =
           new LogEntry(++index, state.term(), timestamp, proposal.kind(), proposal.payload());
       entries.add(entry);
     }
     if (rounds != null) {
-      Round round =
-          rounds.begin(entries, gathered, state.maxUncommittedBytes(), timeMayLeap, state.now());
+      Round round = rounds.begin(entries, gathered, state.maxUncommittedBytes(), timeMayLeap);
       state.effect(new Effect.Evaluate(round));
       return false;
     }
-    appendGathered(entries, state.now());
+    appendGathered(entries, gathered.getFirst().admittedAt, state.now());
     return true;
   }
 
   /** Runs whenever entries get their time, so also after a void round. */
   private void refuseExpired(long timestamp) {
-    List<Proposal> all = gathered;
-    if (all.stream().allMatch(proposal -> proposal.allows(timestamp))) {
+    List<Gathered> all = gathered;
+    if (all.stream().allMatch(each -> each.proposal.allows(timestamp))) {
       return;
-    } else if (rounds != null) {
-      rounds.retain(place -> all.get(place).allows(timestamp));
     }
     gathered = new ArrayList<>();
-    for (Proposal proposal : all) {
-      if (proposal.allows(timestamp)) {
-        gathered.add(proposal);
+    for (Gathered each : all) {
+      if (each.proposal.allows(timestamp)) {
+        gathered.add(each);
       } else {
-        gatheredBytes -= size(proposal.payload().length());
-        reject(proposal, Refusal.EXPIRED);
+        uncount(each.proposal);
+        reject(each.proposal, Refusal.EXPIRED);
       }
     }
+  }
+
+  private void uncount(Proposal proposal) {
+    gatheredBytes -= size(proposal.payload().length());
+    gatheredPromised -= proposal.isPromised() ? 1 : 0;
   }
 
   /** Appends the records of the open round. Returns true if it has appended. */
@@ -247,26 +260,47 @@ final class Proposals {
           new LogEntry(
               asked.index(), asked.term(), asked.timestampMillis(), EntryKind.HOSTED, record));
     }
-    appendGathered(entries, rounds.beganAt());
-    gatheredSince = rounds.end(entries.size(), state.now());
+    // The time for which callers were held counts towards their wait, and lowers the rate.
+    long since = round.firstAdmittedAt();
+    appendGathered(entries, since, Math.max(since, appliedAt));
+    rounds.end(entries.size() <= round.promised() && gathered.size() > gatheredPromised);
     if (round.timeMayLeap() && entries.size() < round.entries().size()) {
       refuseGathered(Refusal.CLOCK_LEAPT);
     }
     return true;
   }
 
+  /** Holds the callers of the open round, which has run no command. */
+  void holdCallers(Round round) {
+    if (rounds != null && rounds.isOpen(round)) {
+      rounds.end(true);
+      rounds.holdsCallers = true;
+      queue.held(round.firstAdmittedAt(), state.now());
+    }
+  }
+
+  void releaseCallers() {
+    if (rounds != null) {
+      rounds.holdsCallers = false;
+    }
+  }
+
   /**
-   * Appends the entries of the first gathered proposals, on which work has begun at the given time.
+   * Appends the entries of the first gathered proposals.
+   *
+   * @param since when the longest wait has begun
+   * @param begunAt when work on them has begun
    */
-  private void appendGathered(List<LogEntry> entries, long begunAt) {
+  private void appendGathered(List<LogEntry> entries, long since, long begunAt) {
     for (int i = 0; i < entries.size(); i++) {
-      applying.await(entries.get(i), gathered.get(i).waiter());
-      gatheredBytes -= size(gathered.get(i).payload().length());
+      Proposal proposal = gathered.get(i).proposal;
+      applying.await(entries.get(i), proposal.waiter());
+      uncount(proposal);
     }
     state.log.append(entries);
     long index = state.log.lastIndex();
-    openBatches.add(new OpenBatch(index, entries.size(), gatheredSince));
-    queue.appended(index, entries.size(), gatheredSince, begunAt);
+    openBatches.add(new OpenBatch(index, entries.size(), gathered.getFirst().admittedAt));
+    queue.appended(index, entries.size(), since, begunAt);
     gathered = new ArrayList<>(gathered.subList(entries.size(), gathered.size()));
   }
 
@@ -318,7 +352,8 @@ final class Proposals {
   }
 
   void applied(long index) {
-    queue.applied(index, state.now());
+    appliedAt = state.now();
+    queue.applied(index, appliedAt);
   }
 
   /** The pause that a refusal as overloaded suggests, in nanoseconds. */
@@ -336,12 +371,13 @@ final class Proposals {
   /** Refuses all that was not appended yet. */
   void refuseGathered(Refusal refusal) {
     if (rounds != null) {
-      rounds.end(gathered.size(), state.now());
+      rounds.end(false);
     }
-    List<Proposal> refused = gathered;
+    List<Gathered> refused = gathered;
     gathered = new ArrayList<>();
     gatheredBytes = 0;
-    refused.forEach(proposal -> reject(proposal, refusal));
+    gatheredPromised = 0;
+    refused.forEach(each -> reject(each.proposal, refusal));
   }
 
   private void reject(Proposal proposal, Refusal refusal) {

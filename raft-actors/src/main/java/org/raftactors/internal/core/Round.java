@@ -1,5 +1,6 @@
 package org.raftactors.internal.core;
 
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.log.LogEntry;
@@ -15,10 +16,18 @@ import org.raftactors.internal.core.log.LogEntry;
  * @param mostBytes the room for uncommitted entries. The round ends with the record that fills it
  * @param timeMayLeap if true, the round ends before the first request that uses its time, and the
  *     remaining requests are refused
+ * @param promised the number of first entries that are {@linkplain Proposal#isPromised promised}
  */
 public record Round(
     List<LogEntry> entries,
     List<@Nullable Object> waiters,
     List<Long> admittedAt,
     long mostBytes,
-    boolean timeMayLeap) {}
+    boolean timeMayLeap,
+    int promised) {
+
+  /** Returns when the proposal that has waited longest was taken. */
+  public long firstAdmittedAt() {
+    return Collections.min(admittedAt);
+  }
+}

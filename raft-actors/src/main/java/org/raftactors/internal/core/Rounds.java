@@ -1,9 +1,8 @@
 package org.raftactors.internal.core;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.step.StepBound;
@@ -11,23 +10,23 @@ import org.raftactors.internal.core.step.StepBound;
 /**
  * The open {@link Round} of a leader that records outcomes. Its proposals stay gathered until the
  * answer comes, so that every refusal still finds them. Nothing here is durable.
+ *
+ * <p>A round begins with the promised proposals. If it takes no caller's proposal although one
+ * waits, the next round begins with those of callers, so that endless promised work stops nobody.
+ * The state machine can also <i>hold</i> the callers while their messages are behind. Rounds then
+ * begin only for promised proposals.
  */
 final class Rounds {
 
   static final StepBound MOST_ENTRIES = new StepBound("entries in a round", 4_096, 2);
 
-  /** When each gathered proposal was admitted. A round may take only the first of them. */
-  private final ArrayDeque<Long> admittedAt = new ArrayDeque<>(0);
+  private static final Comparator<Gathered> CALLERS_FIRST =
+      Comparator.comparing(each -> each.proposal.isPromised());
 
   private @Nullable Round open;
-  private long beganAt;
-
-  /** So many of the first gathered proposals were in a void round. */
-  private int offeredBefore;
-
-  void admitted(long now) {
-    admittedAt.add(now);
-  }
+  private List<Gathered> offered = List.of();
+  private boolean hasSkippedCallers;
+  boolean holdsCallers;
 
   boolean isOpen() {
     return open != null;
@@ -38,57 +37,37 @@ final class Rounds {
     return round == open;
   }
 
+  /** Orders the proposals for the next round. Those of callers keep their order. */
+  void order(List<Gathered> gathered) {
+    gathered.sort(hasSkippedCallers && !holdsCallers ? CALLERS_FIRST : CALLERS_FIRST.reversed());
+  }
+
   Round begin(
-      List<LogEntry> entries,
-      List<Proposal> gathered,
-      long mostBytes,
-      boolean timeMayLeap,
-      long now) {
+      List<LogEntry> entries, List<Gathered> gathered, long mostBytes, boolean timeMayLeap) {
+    offered = List.copyOf(gathered.subList(0, entries.size()));
     List<@Nullable Object> waiters = new ArrayList<>(entries.size());
-    for (int i = 0; i < entries.size(); i++) {
-      waiters.add(i < offeredBefore ? null : gathered.get(i).waiter());
-    }
-    beganAt = now;
+    offered.forEach(each -> waiters.add(each.mayHaveRun ? null : each.proposal.waiter()));
     open =
         new Round(
             entries,
             waiters,
-            admittedAt.stream().limit(entries.size()).toList(),
+            offered.stream().map(each -> each.admittedAt).toList(),
             mostBytes,
-            timeMayLeap);
+            timeMayLeap,
+            (int) offered.stream().takeWhile(each -> each.proposal.isPromised()).count());
     return open;
-  }
-
-  long beganAt() {
-    return beganAt;
   }
 
   /** Makes the open round void, so that its answer is ignored. */
   void cancel() {
-    offeredBefore = Math.max(offeredBefore, open == null ? 0 : open.entries().size());
-    open = null;
+    offered.forEach(each -> each.mayHaveRun = true);
+    end(false);
   }
 
-  /** Forgets the gathered proposals at all other places. No round may be open. */
-  void retain(IntPredicate stays) {
-    int offered = offeredBefore;
-    for (int place = 0, count = admittedAt.size(); place < count; place++) {
-      Long at = admittedAt.remove();
-      if (stays.test(place)) {
-        admittedAt.add(at);
-      } else if (place < offered) {
-        offeredBefore--;
-      }
-    }
-  }
-
-  /** Ends any round, and forgets the first proposals. Returns when the next one was admitted. */
-  long end(int proposals, long now) {
+  /** Ends any round. */
+  void end(boolean skippedCallers) {
     open = null;
-    offeredBefore = Math.max(0, offeredBefore - proposals);
-    for (int i = 0; i < proposals; i++) {
-      admittedAt.remove();
-    }
-    return admittedAt.isEmpty() ? now : admittedAt.element();
+    offered = List.of();
+    hasSkippedCallers = skippedCallers;
   }
 }

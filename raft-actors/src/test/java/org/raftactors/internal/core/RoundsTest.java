@@ -67,6 +67,11 @@ class RoundsTest {
     settle();
   }
 
+  private void promise(String waiter) {
+    core.propose(Proposal.promised(Payload.of(new byte[1]), waiter, 0), now);
+    settle();
+  }
+
   private void receive(RaftMessage message) {
     core.receive(OTHER, message, now);
     settle();
@@ -116,7 +121,8 @@ class RoundsTest {
   @Test
   void proposal_isRefused_ifItsEndPassesBeforeItsVoidRoundIsRepeated() {
     long until = rounds.get(0).entries().get(0).timestampMillis() + 100;
-    core.propose(new Proposal(Payload.of(new byte[1]), "c", EntryKind.HOSTED, 0, 0, until), now);
+    core.propose(
+        new Proposal(Payload.of(new byte[1]), "c", EntryKind.HOSTED, 0, 0, until, false), now);
     propose("d");
     answer(0, 2);
     commit();
@@ -141,6 +147,49 @@ class RoundsTest {
 
     assertThat(log.lastIndex()).isEqualTo(2);
     assertThat(rounds.get(1).waiters()).hasSize(2).containsOnlyNulls();
+  }
+
+  @Test
+  void promisedWork_goesFirstButLeavesEverySecondRoundToCallers() {
+    propose("c");
+    promise("first");
+    promise("second");
+    answer(0, 1);
+    commit();
+    assertThat(rounds.get(1).waiters()).containsExactly("first", "second", "b", "c");
+
+    answer(1, 1);
+    commit();
+    assertThat(rounds.get(2).waiters()).containsExactly("b", "c", "second");
+
+    answer(2, 1);
+    commit();
+    assertThat(rounds.get(3).waiters()).containsExactly("second", "c");
+  }
+
+  @Test
+  void heldCallers_beginNoRoundAndAreRefusedOnceTheyWaitTooLong() {
+    answer(0, 1);
+    now += 100_000_000;
+    commit();
+    core.machine().applied(log.lastIndex(), now);
+    now += 300_000_000;
+    core.proposals().holdCallers(rounds.get(1), now);
+    for (int i = 0; i < 40; i++) {
+      propose("later");
+    }
+    assertThat(rounds).hasSize(2);
+    assertThat(refusals).containsOnly(Refusal.OVERLOADED).hasSize(9);
+
+    promise("credit");
+    assertThat(rounds.get(2).waiters()).startsWith("credit", "b");
+    answer(2, 1);
+    commit();
+    assertThat(rounds).hasSize(3);
+
+    core.proposals().releaseCallers(now);
+    settle();
+    assertThat(rounds.get(3).waiters()).hasSize(32).startsWith("b");
   }
 
   @Test

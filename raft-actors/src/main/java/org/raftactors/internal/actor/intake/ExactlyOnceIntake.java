@@ -154,7 +154,9 @@ final class ExactlyOnceIntake {
       if (check.isTooLarge(request)) {
         refuse(place, Refusal.TOO_LARGE);
       } else if (refusesAll
-          || core.proposals().refuses(request.length(), proposals.size(), bytes, now)) {
+          || core.proposals()
+              .refuses(
+                  request.length(), Envelope.isRelayed(request), proposals.size(), bytes, now)) {
         refusesAll = true;
         add(place, request, 0, null); // the core tells why
       } else {
@@ -250,16 +252,16 @@ final class ExactlyOnceIntake {
     private void add(int place, Payload request, long keepMillis, @Nullable List<Object> commands) {
       var waiter = new ExactlyOnceRequest(batch, place, commands);
       long until = batch.endOf(place);
+      boolean ends = until != ProposeExactlyOnce.NO_END;
       proposals.add(
-          until == ProposeExactlyOnce.NO_END
-              ? new Proposal(request, waiter, EntryKind.HOSTED, batch.generation())
-              : new Proposal(
-                  request,
-                  waiter,
-                  EntryKind.HOSTED,
-                  batch.generation(),
-                  until - keepMillis,
-                  until));
+          new Proposal(
+              request,
+              waiter,
+              EntryKind.HOSTED,
+              batch.generation(),
+              ends ? until - keepMillis : Long.MIN_VALUE,
+              ends ? until : Long.MAX_VALUE,
+              Envelope.isRelayed(request)));
       bytes += request.length();
     }
 

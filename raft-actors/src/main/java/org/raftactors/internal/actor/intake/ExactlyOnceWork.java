@@ -100,6 +100,10 @@ public final class ExactlyOnceWork {
     if (message instanceof ShellMessage.Evaluated evaluated) {
       plain.stepEnded(core, now); // The disk may have filled up during the round.
       core.proposals().evaluated(evaluated.round(), evaluated.records(), now);
+    } else if (message instanceof ShellMessage.HoldCallers hold) {
+      core.proposals().holdCallers(hold.round(), now);
+    } else if (message instanceof ShellMessage.ReleaseCallers) {
+      core.proposals().releaseCallers(now);
     } else if (message instanceof ShellMessage.Completed completed) {
       commits.completed(completed, now);
     } else if (message instanceof ShellMessage.Due due) {

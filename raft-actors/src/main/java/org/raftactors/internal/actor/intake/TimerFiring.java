@@ -15,7 +15,6 @@ import org.raftactors.internal.actor.machine.host.Incarnation;
 import org.raftactors.internal.core.MachineCondition;
 import org.raftactors.internal.core.Proposal;
 import org.raftactors.internal.core.RaftCore;
-import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.sleep.WakeCause;
@@ -48,7 +47,10 @@ final class TimerFiring {
   private long timerFor = NEVER;
   private boolean asking;
 
-  /** Index of the last entry that was proposed here. */
+  /** The last proposal of the round, while it is not known to have left the core's queue. */
+  private @Nullable Proposal proposed;
+
+  /** The log has ended here when that proposal had left the queue. */
   private long proposedIndex;
 
   TimerFiring(
@@ -65,6 +67,10 @@ final class TimerFiring {
 
   /** Takes the next step. Called after each input, so a timer gets free room before clients do. */
   void advance(long nextDueMillis, long now) {
+    if (proposed != null && !core.proposals().waits(proposed)) {
+      proposed = null;
+      proposedIndex = core.proposals().lastAppendedIndex();
+    }
     if (nextDueMillis == NEVER || core.role() != Role.LEADER || core.log().latestFence().sealed()) {
       stop();
     } else if (!due.isEmpty()) {
@@ -95,10 +101,8 @@ final class TimerFiring {
     }
   }
 
-  /** The core may refuse what it has taken and not appended yet: then the log ends earlier. */
   private boolean isRoundOver() {
-    return !asking
-        && core.appliedIndex() >= Math.min(proposedIndex, core.proposals().lastProposedIndex());
+    return !asking && proposed == null && core.appliedIndex() >= proposedIndex;
   }
 
   private void schedule(long dueMillis, long waitMillis) {
@@ -127,7 +131,7 @@ final class TimerFiring {
   /** A timer fires even if max-entry-bytes was lowered after it was set. */
   private boolean hasRoomFor(Payload entry, long now) {
     int maxBytes = incarnation.blueprint().settings().core().maxEntryBytes();
-    return !core.proposals().refuses(Math.min(entry.length(), maxBytes), 0, 0, now);
+    return !core.proposals().refuses(Math.min(entry.length(), maxBytes), true, 0, 0, now);
   }
 
   private void propose(long now) {
@@ -142,8 +146,8 @@ final class TimerFiring {
       ExactlyOnceRequest nobody = new ExactlyOnceRequest(own, 0, null);
       // If the timer has moved to a child meanwhile, this entry has no effect.
       long generation = core.log().latestFence().generation();
-      core.propose(new Proposal(entry, nobody, EntryKind.HOSTED, generation), now);
-      proposedIndex = core.proposals().lastProposedIndex();
+      proposed = Proposal.promised(entry, nobody, generation);
+      core.propose(proposed, now);
     }
   }
 
@@ -153,6 +157,7 @@ final class TimerFiring {
       ticked();
     }
     due.clear();
+    proposed = null;
     proposedIndex = 0;
   }
 }

@@ -248,4 +248,12 @@ public sealed interface ShellMessage extends RaftPartition.Command {
 
   /** The payloads of the first entries of a round; none if the state machine must not evaluate. */
   public record Evaluated(Round round, List<Payload> records) implements ShellMessage {}
+
+  /** A round has not run, because the messages of callers are behind. A release follows soon. */
+  public record HoldCallers(Round round) implements ShellMessage {}
+
+  /** Ends a {@link HoldCallers}. */
+  public enum ReleaseCallers implements ShellMessage {
+    INSTANCE
+  }
 }

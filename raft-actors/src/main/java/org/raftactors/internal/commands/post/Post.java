@@ -3,6 +3,7 @@ package org.raftactors.internal.commands.post;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -122,6 +123,9 @@ public interface Post {
 
   /** Notes an entry that nobody could retry. Its commands may send however many letters wait. */
   void withoutCaller(long index);
+
+  /** Sets who is told the letters that the commands of callers send on a draft, unless stalled. */
+  void watchCallers(Consumer<Letter> listener);
 
   /** Tells whether a command may be applied. Changes nothing. */
   boolean admits(ApplyContext context, Packet command);

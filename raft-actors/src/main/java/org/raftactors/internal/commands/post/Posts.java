@@ -65,6 +65,10 @@ public final class Posts implements Extension {
     return ID.apply(system);
   }
 
+  boolean isNearlyFull() {
+    return held.used() > held.size() * 3 / 4;
+  }
+
   boolean isFull() {
     return held.used() >= held.size();
   }

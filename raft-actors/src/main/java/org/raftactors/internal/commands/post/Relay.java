@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +31,7 @@ import org.raftactors.internal.support.util.BackOff;
  * belongs to the state machine's thread, and nothing here is durable.
  *
  * <p>Each target partition has a {@link RelayLane} with one entry in flight, so a target delays no
- * other.
+ * other. {@link SendWindows} keeps callers from sending faster than a lane delivers.
  *
  * <p>The relays of a node have one share of the heap for letters. The letters for a target that is
  * down delay other targets only while they fill that room, which lasts for some seconds.
@@ -58,7 +59,8 @@ public final class Relay {
     void stalled(Letter letter, String reason);
   }
 
-  private static final StepBound MOST_LETTERS = new StepBound("letters in an entry", 512, 4);
+  private static final StepBound MOST_LETTERS = new StepBound("letters in an entry", 4_096, 4);
+
   static final BackOff PAUSES = BackOff.of(Duration.ofMillis(10), Duration.ofSeconds(2));
 
   /** Delivered letters wait so long for others, with which they are settled in one entry. */
@@ -67,13 +69,21 @@ public final class Relay {
   /** Letters of this weight are settled at once. It is half of what a target is sure to have. */
   private static final long SETTLE_WEIGHT = 32 << 10;
 
+  /** One settlement keeps up with the deliveries of all lanes. */
+  private static final long HEAVIEST_SETTLEMENT = 8 * Letter.MAX_WEIGHT;
+
   private final Host host;
   private final Post post;
   private final Carrier carrier;
   private final Posts shared;
   private final KeyRange allKeys;
   final int mostDelivered;
+  final int maxEntryBytes;
+
+  /** The weight of an entry or a page, unless a window allows more. */
   final long heaviestEntry;
+
+  final SendWindows windows;
   private final Map<KeyRange, RelayLane> lanes = new LinkedHashMap<>();
 
   /** The mark of the letter that each lane has last tried to deliver. Any thread may read it. */
@@ -100,12 +110,15 @@ public final class Relay {
       Post post,
       Carrier carrier,
       Posts shared,
+      SendWindows windows,
       boolean takesBatches,
       int maxEntryBytes) {
     this.host = host;
     this.post = post;
     this.carrier = carrier;
     this.shared = shared;
+    this.windows = windows;
+    this.maxEntryBytes = maxEntryBytes;
     this.delivered = new LetterQueue(shared.held);
     this.allKeys = new KeyRange(carrier.rangeOf("").space(), 0, -1);
     this.mostDelivered = takesBatches ? MOST_LETTERS.get() : 1;
@@ -141,7 +154,7 @@ public final class Relay {
     closed = true;
     shared.backlogs.remove(this);
     delivered.clear();
-    lanes.values().forEach(RelayLane::forget);
+    lanes.values().forEach(RelayLane::end);
     if (retries != null) {
       retries.close();
     }
@@ -149,8 +162,7 @@ public final class Relay {
 
   /** Retries leave a quarter of the node's room to healthy letters, and await their settlement. */
   boolean hasRoomForRetries() {
-    return shared.held.used() <= shared.held.size() * 3 / 4
-        && delivered.weight <= 2 * heaviestEntry;
+    return !shared.isNearlyFull() && delivered.weight <= 2 * heaviestEntry;
   }
 
   /** Tells whether the letters of further pairs that go on could overflow a working lane. */
@@ -248,7 +260,7 @@ public final class Relay {
 
   /** Removes a lane that has nothing left to do. */
   void endLane(KeyRange range) {
-    lanes.remove(range);
+    Objects.requireNonNull(lanes.remove(range)).end();
     attempted.remove(range);
   }
 
@@ -290,7 +302,8 @@ public final class Relay {
     }
     settling = true;
     deliveredWeight = 0;
-    List<Letter> marks = delivered.first(MOST_LETTERS.get(), heaviestEntry);
+    List<Letter> marks =
+        delivered.first(MOST_LETTERS.get(), Math.min(HEAVIEST_SETTLEMENT, maxEntryBytes));
     settleIsDue = marks.size() < delivered.letters.size();
     when(
         carrier.propose(marks.get(0).from(), Body.carrying(Kind.SETTLE, marks)),

@@ -39,6 +39,9 @@ final class RelayLane {
       new StepBound("bytes in a queue of letters", 1 << 20, 512);
   private static final int MOST_LONG_PAIRS = 64;
 
+  /** A refused delivery with more pairs is divided before each pair gets an entry of its own. */
+  private static final int MOST_PAIRS_AT_ONCE = 512;
+
   /** After so many deliveries in time, a lane that was slowed down tries twice as many letters. */
   private static final int DELIVERIES_BEFORE_GROWTH = 8;
 
@@ -48,6 +51,7 @@ final class RelayLane {
   private final Post post;
   private final Carrier carrier;
   private final Posts shared;
+  private final SendWindows.Window window;
   private final LetterQueue queue;
   private final LetterQueue inFlight;
 
@@ -80,6 +84,9 @@ final class RelayLane {
 
   private int deliveriesInTime;
 
+  /** The weight of the present step's letters that wait for a later delivery. */
+  private long laterWeight;
+
   RelayLane(
       KeyRange range, Relay relay, Relay.Host host, Post post, Carrier carrier, Posts shared) {
     this.range = range;
@@ -91,6 +98,8 @@ final class RelayLane {
     this.queue = new LetterQueue(shared.held);
     this.inFlight = new LetterQueue(shared.held);
     this.fitting = relay.mostDelivered;
+    this.window = relay.windows.of(range);
+    window.laneBegan(this::backlog);
   }
 
   RelayLane add(Letter letter, boolean inDoubt) {
@@ -117,12 +126,24 @@ final class RelayLane {
     return this;
   }
 
+  /** A backlog in the rows is not weighed, and counts as endless. */
+  private long backlog() {
+    return scanning || lagging || !longPairs.isEmpty()
+        ? Long.MAX_VALUE
+        : queue.weight + laterWeight;
+  }
+
   boolean isBusy() {
     return !probes
         && (queue.weight > HEAVIEST_QUEUE.get() / 4 || longPairs.size() > MOST_LONG_PAIRS / 4);
   }
 
-  void forget() {
+  void end() {
+    forget();
+    window.laneEnded();
+  }
+
+  private void forget() {
     queue.clear();
     inFlight.clear();
   }
@@ -149,7 +170,7 @@ final class RelayLane {
     if (!longPairs.isEmpty() && queue.weight < HEAVIEST_QUEUE.get() / 2) {
       readPageAfter(longPairs.values().iterator().next());
     }
-    List<Letter> letters = queue.first(fitting, relay.heaviestEntry);
+    List<Letter> letters = queue.first(fitting, Math.min(window.heaviest(), relay.maxEntryBytes));
     if (letters.isEmpty()) {
       host.when(completedStage(relay.whileOpen(this::next)));
       return;
@@ -193,6 +214,7 @@ final class RelayLane {
     scanning = false;
     broken = false;
     probes = true;
+    window.failed();
     rest();
   }
 
@@ -325,16 +347,26 @@ final class RelayLane {
     if (++deliveriesInTime % DELIVERIES_BEFORE_GROWTH == 0) {
       fitting = Math.min(relay.mostDelivered, 2 * fitting);
     }
-    deliver(letters.subList(0, count), letters.subList(count, letters.size()));
+    List<Letter> part = letters.subList(0, count);
+    List<Letter> later = letters.subList(count, letters.size());
+    long weight = weightOf(part);
+    laterWeight = weightOf(later);
+    window.delivering(Math.min(weight * fitting / count, relay.maxEntryBytes));
+    deliver(part, later, () -> window.arrived(count, weight, shared.isNearlyFull()));
+  }
+
+  private static long weightOf(List<Letter> letters) {
+    return letters.stream().mapToLong(Letter::weight).sum();
   }
 
   /** Delivers some letters in one entry, and then the later letters. */
-  private void deliver(List<Letter> letters, List<Letter> later) {
+  private void deliver(List<Letter> letters, List<Letter> later, Runnable arrived) {
     unanswered++;
     relay.when(
         carrier.propose(letters.get(0).to(), Body.carrying(Kind.DELIVER, letters)),
         verdict -> {
           if (verdict == Post.DONE) {
+            arrived.run();
             letters.forEach(letter -> relay.delivered.add(letter.mark()));
             relay.settleSoon(letters);
             if (!later.isEmpty()) {
@@ -373,9 +405,13 @@ final class RelayLane {
    */
   private void narrow(List<Letter> letters, List<Letter> later, int innocent, String reason) {
     var pairs = letters.stream().collect(groupingBy(Letter::pair, LinkedHashMap::new, toList()));
-    if (pairs.size() > 1) {
+    if (pairs.size() > MOST_PAIRS_AT_ONCE) {
+      fitting = MOST_PAIRS_AT_ONCE;
+      deliveriesInTime = 0;
+      deliverInParts(Stream.concat(letters.stream(), later.stream()).toList());
+    } else if (pairs.size() > 1) {
       postponed.addAll(later);
-      pairs.values().forEach(ofPair -> deliver(ofPair, List.of()));
+      pairs.values().forEach(ofPair -> deliver(ofPair, List.of(), () -> {}));
     } else if (innocent == 0) {
       stalls.put(letters.get(0), reason);
       postponed.addAll(later);
@@ -383,7 +419,8 @@ final class RelayLane {
     } else {
       deliver(
           letters.subList(0, innocent),
-          Stream.concat(letters.stream().skip(innocent), later.stream()).toList());
+          Stream.concat(letters.stream().skip(innocent), later.stream()).toList(),
+          () -> {});
     }
   }
 

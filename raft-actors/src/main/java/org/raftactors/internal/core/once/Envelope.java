@@ -118,6 +118,13 @@ public record Envelope(ExactlyOnceEntry entry, Id owner, long quietMillis, boole
     return payload.length() > 0 && payload.bytes()[payload.offset()] == VERSION;
   }
 
+  /** Tells whether a request has a packet, without reading it. */
+  public static boolean isRelayed(Payload request) {
+    return request.length() > 1
+        && request.bytes()[request.offset()] == NEWEST_VERSION
+        && request.bytes()[request.offset() + 1] == RELAYED;
+  }
+
   static Envelope read(ByteBuffer in) {
     boolean hasRecord = in.hasRemaining() && in.get(in.position()) == Recorded.VERSION;
     long quietMillis = hasRecord ? Recorded.skip(in) : 0;

@@ -30,6 +30,7 @@ import org.raftactors.internal.commands.post.PairSweep;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.commands.post.SendWindows;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
@@ -429,7 +430,15 @@ final class ForgettingRun implements Carrier {
       replica.own(range);
       Posts shared = newPosts();
       Carrier carrier = ForgettingRun.this;
-      relay = new Relay(this, replica.post(), carrier, shared, true, 1 << 16);
+      relay =
+          new Relay(
+              this,
+              replica.post(),
+              carrier,
+              shared,
+              new SendWindows(() -> 0, () -> {}),
+              true,
+              1 << 16);
       sweep =
           new PairSweep(this, replica.post(), carrier, shared, Duration.ofMillis(QUIET), 1 << 16);
       sweep.start(PairSweep.Progress.NONE);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -145,14 +146,15 @@ public final class Evaluation<C, R> {
    * run for as long as its first request has waited since the previous round.
    *
    * @param previousEnd the monotonic time at which the previous round was evaluated
+   * @param mayRun tells whether the round may go on with the request at a place
    */
-  public List<Payload> run(BatchBudget.Share memory, long previousEnd) {
+  public List<Payload> run(BatchBudget.Share memory, long previousEnd, IntPredicate mayRun) {
     List<Payload> records = new ArrayList<>(round.entries().size());
     long began = clock.nanos();
-    long waited = began - Math.max(previousEnd, round.admittedAt().get(0));
+    long waited = began - Math.max(previousEnd, round.firstAdmittedAt());
     long mostNanos = Math.max(ROUND_NANOS, Math.min(waited, LONGEST_ROUND_NANOS));
     long bytes = 0;
-    applier.slowFailures.forgetUpTo(round.admittedAt().get(0));
+    applier.slowFailures.forgetUpTo(round.firstAdmittedAt());
     do {
       Request request = request(records.size());
       Payload record = evaluate(request);
@@ -165,6 +167,7 @@ public final class Evaluation<C, R> {
       memory.holdRows(bytes + draft.bytes());
     } while (records.size() < round.entries().size()
         && bytes < Math.min(ROUND_BYTES.get(), round.mostBytes())
+        && mayRun.test(records.size())
         && !memory.isFull()
         && aborted == null
         && !(forgets && mayDependOnMarks(request(records.size())))

@@ -60,6 +60,8 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final int REPORTS_OF_A_RETURN = 60;
 
+  final CallerHold callers;
+
   private final ActorContext<HostMessage> actor;
   private final ActorRef<RaftPartition.Command> shell;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
@@ -106,6 +108,7 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
     this.forgetsAfter = BackgroundWork.forgetPairsAfter(actor.getSystem().settings().config());
     this.leads = leads;
     this.holds = holds;
+    this.callers = new CallerHold(shell, tasks, this::nanos);
   }
 
   @Override
@@ -133,28 +136,39 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
       shared.forwarding().count(partition(), post.forwarded());
     }
     List<Letter> due = post.takeDue();
-    if (carrier == null) {
-      carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
-      shell.tell(ShellMessage.UsesMessages.INSTANCE);
-    }
+    Carrier way = carrier();
     if (held || !leads()) {
       pause();
       return;
     }
     int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
-    if (sweep == null && forgetsAfter.isPresent() && post.records() && !equals(carrier)) {
-      sweep = new PairSweep(this, post, carrier, shared, forgetsAfter.get(), maxEntryBytes);
+    if (sweep == null && forgetsAfter.isPresent() && post.records() && !equals(way)) {
+      sweep = new PairSweep(this, post, way, shared, forgetsAfter.get(), maxEntryBytes);
       sweep.start(swept);
     }
     if (backlog.messages() == 0) {
       stopRelay();
       return;
     } else if (relay == null) {
-      relay = new Relay(this, post, carrier, shared, takesBatches, maxEntryBytes);
+      relay = new Relay(this, post, way, shared, callers.windows, takesBatches, maxEntryBytes);
       due = due != null && post.isCounted() && due.size() == backlog.messages() ? due : null;
     }
     relay.batchEnded(due, backlog);
     TestClock.note(tasks.testClock, this, backlog.stalledPairs() == 0);
+  }
+
+  private Carrier carrier() {
+    if (carrier == null) {
+      Carrier ofNode = Posts.get(actor.getSystem()).carrierOf(blueprint.spec());
+      carrier = Objects.requireNonNullElse(ofNode, this);
+      shell.tell(ShellMessage.UsesMessages.INSTANCE);
+    }
+    return carrier;
+  }
+
+  /** Counts a letter that a caller's command sends in the present round. */
+  void sentByCaller(Letter letter) {
+    callers.windows.sent(carrier().rangeOf(letter.to()), letter.weight());
   }
 
   /** Lets commands come between the steps. Followers count too, since they may lead at any time. */

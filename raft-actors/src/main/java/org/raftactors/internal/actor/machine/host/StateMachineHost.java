@@ -48,6 +48,7 @@ import org.raftactors.internal.actor.machine.starting.ReplayCheck;
 import org.raftactors.internal.actor.machine.starting.StoredResults;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.apply.ExactlyOnceState;
+import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.commands.recording.ResultStore;
 import org.raftactors.internal.commands.reshape.MergeSource;
@@ -277,8 +278,10 @@ public final class StateMachineHost<C, Q, R> {
       onApply(apply.batch());
       reads.wrote(false);
     } else if (message instanceof HostMessage.Evaluate evaluate) {
-      shell.tell(new ShellMessage.Evaluated(evaluate.round(), evaluate(evaluate.round())));
-      reads.wrote(true);
+      if (!duties.post.callers.holds(evaluate.round())) {
+        shell.tell(new ShellMessage.Evaluated(evaluate.round(), evaluate(evaluate.round())));
+        reads.wrote(true);
+      }
     } else if (message instanceof HostMessage.Query query) {
       reads.add(query.place());
     } else if (message instanceof HostMessage.TurnOfReads) {
@@ -337,17 +340,12 @@ public final class StateMachineHost<C, Q, R> {
     progress.otherCall(true);
     ReplicaClock clock = blueprint.environment().clock();
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
+    Post post = Objects.requireNonNull(tenancy.post());
+    post.watchCallers(duties.post::sentByCaller);
     var evaluation =
         new Evaluation<>(
-            round,
-            clock,
-            quietMillis,
-            contextAt(first),
-            hosted,
-            calls,
-            recorder,
-            Objects.requireNonNull(tenancy.post()));
-    List<Payload> records = evaluation.run(produced, evaluatedAt);
+            round, clock, quietMillis, contextAt(first), hosted, calls, recorder, post);
+    List<Payload> records = evaluation.run(produced, evaluatedAt, duties.post.callers::mayRun);
     evaluatedAt = clock.nanos();
     Optional.ofNullable(evaluation.returned()).ifPresent(duties.post::commandReturned);
     progress.otherCall(false);

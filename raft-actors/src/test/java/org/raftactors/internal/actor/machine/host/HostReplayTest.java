@@ -139,7 +139,7 @@ class HostReplayTest {
     LogEntry entry = new LogEntry(index, 1, index, EntryKind.COMMAND, Payload.of(READABLE));
     host.tell(
         new HostMessage.Evaluate(
-            new Round(List.of(entry), List.of("nobody"), List.of(0L), 1, false)));
+            new Round(List.of(entry), List.of("nobody"), List.of(0L), 1, false, 0)));
     while (true) {
       if (shell.receiveMessage(CEILING) instanceof ShellMessage.Evaluated answer) {
         return answer.records();

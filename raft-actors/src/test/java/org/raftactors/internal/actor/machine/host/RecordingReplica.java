@@ -165,7 +165,8 @@ final class RecordingReplica implements Recorder {
             new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), waiter)),
             Collections.nCopies(entries.size(), admittedAt),
             Long.MAX_VALUE,
-            false);
+            false,
+            0);
     return new Evaluation<>(
             round,
             new Clock(),
@@ -175,7 +176,7 @@ final class RecordingReplica implements Recorder {
             calls,
             this,
             post)
-        .run(BatchBudget.withoutNode(), evaluatedAt);
+        .run(BatchBudget.withoutNode(), evaluatedAt, place -> true);
   }
 
   private LogEntry entry(int ahead, Payload payload) {

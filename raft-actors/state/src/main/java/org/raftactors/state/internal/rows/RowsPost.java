@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -83,6 +84,7 @@ final class RowsPost implements Post {
   /** False only if no key has a scheduled command. Null until it is needed. */
   private @Nullable Boolean hasSchedules;
 
+  private Consumer<Letter> sentByCaller = letter -> {};
   private int dueBeforeEntry;
   private long dueWeight;
   private long withoutCaller;
@@ -350,6 +352,9 @@ final class RowsPost implements Post {
     } else if (call.isOnDraft()) {
       byte[] mark = call.notesMark() ? LetterRows.recorded(last) : new byte[0];
       call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
+      if (bounded && !heldBack) {
+        sentByCaller.accept(letter);
+      }
       return;
     }
     rows.put(SENT, letter);
@@ -378,6 +383,11 @@ final class RowsPost implements Post {
   @Override
   public void withoutCaller(long index) {
     withoutCaller = index;
+  }
+
+  @Override
+  public void watchCallers(Consumer<Letter> listener) {
+    sentByCaller = listener;
   }
 
   /** Makes the letters of the entry before final. */

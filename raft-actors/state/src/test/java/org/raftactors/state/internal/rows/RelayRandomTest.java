@@ -23,6 +23,7 @@ import org.raftactors.internal.commands.post.OfflinePost;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.commands.post.SendWindows;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
@@ -67,7 +68,8 @@ class RelayRandomTest {
     }
 
     Relay newRelay() {
-      return new Relay(this, sender.post, this, posts, true, 1_000);
+      return new Relay(
+          this, sender.post, this, posts, new SendWindows(() -> 0, () -> {}), true, 1_000);
     }
 
     Post.Backlog backlog() {

@@ -27,6 +27,7 @@ import org.raftactors.internal.commands.post.OfflinePost;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.commands.post.SendWindows;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
@@ -101,7 +102,15 @@ class RelayWorkTest {
     Scene(int partitionBits, boolean records) {
       this.sender = new Partition(node, records);
       this.partitionBits = partitionBits;
-      relay = new Relay(this, sender.post, this, Posts.get(KIT.system()), true, 1 << 20);
+      relay =
+          new Relay(
+              this,
+              sender.post,
+              this,
+              Posts.get(KIT.system()),
+              new SendWindows(() -> 0, () -> {}),
+              true,
+              1 << 20);
     }
 
     void endBatch() {

@@ -25,6 +25,7 @@ import org.raftactors.internal.commands.post.OfflinePost;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.commands.post.Relay;
+import org.raftactors.internal.commands.post.SendWindows;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
@@ -85,7 +86,7 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     targetPost = postOf(target);
     sender = node.startRecorder(context());
     post = postOf(sender);
-    relay = new Relay(this, post, this, shared, true, 1 << 20);
+    relay = new Relay(this, post, this, shared, new SendWindows(() -> 0, () -> {}), true, 1 << 20);
   }
 
   private static OfflinePost context() {
@@ -102,7 +103,7 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     sender.end().close();
     sender = node.startRecorder(context());
     post = postOf(sender);
-    relay = new Relay(this, post, this, shared, true, 1 << 20);
+    relay = new Relay(this, post, this, shared, new SendWindows(() -> 0, () -> {}), true, 1 << 20);
   }
 
   /** Lets the targets forget a pair whose last letter was sent at a time. */

@@ -1,0 +1,93 @@
+package org.raftactors.internal.commands.post;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.KeyRange;
+import org.raftactors.internal.support.util.KeySpace;
+
+/** Callers that never rest, and a lane whose deliveries take the time that the test chooses. */
+class SendWindowsTest {
+
+  private static final KeyRange TARGET = new KeyRange(new KeySpace(1), 0, -1);
+  private static final long WEIGHT = 200;
+  private static final long MILLIS = 1_000_000;
+
+  private long now;
+  private long backlog;
+  private long queued;
+  private int wakeUps;
+  private final SendWindows windows = new SendWindows(() -> now, () -> wakeUps++);
+  private final SendWindows.Window window = windows.of(TARGET);
+
+  SendWindowsTest() {
+    window.laneBegan(() -> backlog + queued);
+  }
+
+  /** Returns the letters that callers may send in a round, or 10,000 without a limit. */
+  private int fill() {
+    int letters = 0;
+    for (boolean waits = windows.beginRound(); !waits && letters < 10_000; letters++) {
+      windows.sent(TARGET, WEIGHT);
+      queued += WEIGHT;
+      waits = windows.hasRoundFilledOne();
+    }
+    return letters;
+  }
+
+  /** Returns the letters of the last delivery. */
+  private int deliver(int times, long latencyMillis, long microsOfLetter) {
+    int letters = 0;
+    for (int i = 0; i < times; i++) {
+      queued = 0;
+      window.delivering(Long.MAX_VALUE);
+      letters = Math.min(fill(), (int) Math.max(1, 1_000_000 / microsOfLetter));
+      now += latencyMillis * MILLIS + letters * microsOfLetter * 1_000;
+      window.arrived(letters, letters * WEIGHT, false);
+    }
+    return letters;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 10, 2622, 2622", "2, 1000, 90, 110", "2, 300000, 1, 2", "300, 100, 1000, 2622"})
+  void window_followsTheTimeOfItsLettersAndNotTheLatency(
+      long latencyMillis, long microsOfLetter, int least, int most) {
+    deliver(20, 1, 1);
+
+    assertThat(deliver(100, latencyMillis, microsOfLetter)).isBetween(least, most);
+  }
+
+  @Test
+  void silentTarget_holdsCallersOnlyOnce_untilItTakesADelivery() {
+    window.delivering(Long.MAX_VALUE);
+    fill();
+    now += 300 * MILLIS;
+    assertThat(fill()).isZero();
+
+    now += 200 * MILLIS;
+    assertThat(fill()).isEqualTo(10_000);
+    window.failed();
+    window.delivering(Long.MAX_VALUE);
+    assertThat(fill()).isEqualTo(10_000);
+
+    window.arrived(1, WEIGHT, false);
+    window.delivering(Long.MAX_VALUE);
+    assertThat(fill()).isLessThan(10);
+  }
+
+  @Test
+  void backlog_leavesCallersAPartOfEachDelivery() {
+    deliver(20, 1, 1);
+    backlog = Integer.MAX_VALUE;
+    window.delivering(40_000);
+    assertThat(fill()).isEqualTo(50);
+    assertThat(fill()).isZero();
+
+    wakeUps = 0;
+    window.delivering(40_000);
+    assertThat(wakeUps).isOne();
+    assertThat(fill()).isEqualTo(50);
+  }
+}
