@@ -37,10 +37,13 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
+import org.raftactors.WrongGeneration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.actor.Ledger;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
@@ -71,6 +74,7 @@ import org.raftactors.internal.core.write.HardState;
 import org.raftactors.internal.core.write.WriteMark;
 import org.raftactors.internal.core.write.Written;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.ReadInquiry;
 
 /** Snapshots at the host of a state machine: taken, received, and restored at a start. */
 class HostSnapshotsTest {
@@ -218,6 +222,36 @@ class HostSnapshotsTest {
     return result instanceof ReadResult.Answered<String> answered
         ? answered.result()
         : result.toString();
+  }
+
+  /** A read may wait for its turn while a block ends, during which the host has dropped entries. */
+  @Test
+  void read_isRejected_whenTheHostLacksAnEntryThatItMustSee() throws IOException {
+    ActorRef<HostMessage> host = host(started(blueprint(Ledger::new), durable(initial(), 9)), null);
+    apply(host, 1, 4);
+    TestProbe<ReadResult<String>> reader = kit.createTestProbe();
+    Read read = Read.of(PlainCodecs.TEXT, "all", ReadLevel.LINEARIZABLE, reader.ref());
+    var place = new ReadQueue.Place(read, Long.MAX_VALUE, 0);
+    new ReadQueue().add(place, 5, 0);
+
+    host.tell(new HostMessage.Query(place));
+
+    assertThat(reader.receiveMessage(CEILING))
+        .isInstanceOfSatisfying(
+            Rejection.class,
+            it -> assertThat(it.cause()).isEqualTo(RejectCause.STATE_MACHINE_UNAVAILABLE));
+  }
+
+  /** Release 0.8.0 passes an inquiry to its host like any other read. */
+  @Test
+  void inquiry_runsNoQuery_whenItReachesTheHost() throws IOException {
+    ActorRef<HostMessage> host = host(started(blueprint(Ledger::new), durable(initial(), 9)), null);
+    TestProbe<Object> asker = kit.createTestProbe();
+    Read inquiry = ReadInquiry.about(Payload.EMPTY, asker.ref());
+
+    host.tell(new HostMessage.Query(new ReadQueue.Place(inquiry, Long.MAX_VALUE, 0)));
+
+    assertThat(asker.receiveMessage(CEILING)).isInstanceOf(WrongGeneration.class);
   }
 
   @Test
