@@ -118,6 +118,9 @@ public interface ApplyContext {
    * and scheduled commands of any keys that are delivered together. They are applied one after the
    * other, with no other call between them.
    *
+   * <p>A recording leader may apply further messages at the end of an entry, which it cannot count
+   * beforehand. Each of these has the next place, and sees itself as the entry's last command.
+   *
    * @return 1 for a command that was proposed alone
    */
   default int commandsInEntry() {

@@ -42,7 +42,7 @@ final class PairRequests {
               if (!held) {
                 throw new IllegalArgumentException(
                     "the first key has never sent the second key a message with Rows.send, or a key"
-                        + " has ended and the pair is forgotten");
+                        + " has ended and the pair has no marks");
               }
               return Done.getInstance();
             });

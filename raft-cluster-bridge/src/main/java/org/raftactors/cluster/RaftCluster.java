@@ -217,14 +217,13 @@ public final class RaftCluster {
 
   /**
    * Holds back the messages that one key sends to another from now on, until {@link #redeliver} or
-   * {@link #dropMessage} lets the pair go on. The hold is durable, and loses no message. It raises
-   * the format level to 6. A pair that has stalled is held at that message.
+   * {@link #dropMessage} lets the pair go on. The hold is durable, and loses no message. A pair
+   * that has stalled is held at that message.
    *
    * @param pair only its partition and its keys count
-   * @return fails with an {@link IllegalArgumentException} if a node cannot read the level, or if
-   *     the pair is not known to have used {@code Rows.send}. From format level 8 on, it is enough
-   *     that both keys have rows and the sender's partition has forgotten any pair. A retry is safe
-   *     after any failure
+   * @return fails with an {@link IllegalArgumentException} if the pair has no stored mark, and one
+   *     of its keys has no rows. Below format level 9, a pair without a mark is also refused unless
+   *     the sender's partition has forgotten any pair. A retry is safe after any failure
    */
   public CompletionStage<Done> holdPair(StalledPair pair) {
     return pairs.hold(pair);

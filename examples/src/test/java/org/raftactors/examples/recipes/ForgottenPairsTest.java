@@ -37,6 +37,7 @@ import org.raftactors.cluster.internal.operations.archive.PointRequest;
 import org.raftactors.cluster.internal.operations.archive.Verification;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.TicketOperators;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.commands.backup.BackupSnapshots;
 import org.raftactors.internal.support.monitoring.Counter;
@@ -91,6 +92,7 @@ class ForgottenPairsTest {
   }
 
   private static RaftApplication<String, String, String> application(ActorSystem<?> system) {
+    PathChoice.get(system).set(() -> false); // Only letters leave marks.
     return RaftApplication.of(Notes.CODECS, StateStore.get(system).recording(new Orders()));
   }
 

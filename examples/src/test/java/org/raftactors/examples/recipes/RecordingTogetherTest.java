@@ -69,6 +69,7 @@ import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.Payload;
@@ -101,7 +102,11 @@ class RecordingTogetherTest {
   @BeforeAll
   static void start() {
     cluster =
-        TestCluster.builderPerSystem(TALLY::application)
+        TestCluster.builderPerSystem(
+                system -> {
+                  PathChoice.get(system).set(() -> false); // These tests are about deliveries.
+                  return TALLY.application(system);
+                })
             .namedPerSystem(system -> List.of(named(system)))
             .nodes(1)
             .settings("raft-actors.node { partitions = 1, client.deadline = 60s }")

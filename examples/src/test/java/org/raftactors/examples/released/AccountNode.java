@@ -31,6 +31,7 @@ import org.raftactors.examples.released.Accounts.Account;
 import org.raftactors.examples.released.Accounts.Charge;
 import org.raftactors.examples.released.Accounts.Command;
 import org.raftactors.examples.released.Accounts.Ended;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.state.Calls;
@@ -79,6 +80,7 @@ final class AccountNode implements SampleNode {
     RaftTracing.install(system, OpenTelemetry.noop());
     node = RaftNode.get(system);
     Calls<Command> calls = Calls.of(Command.class).on("charge", Charge.class, this::charge);
+    PathChoice.get(system).set(() -> false); // Only letters leave marks.
     var application =
         RaftApplication.of(
             Accounts.CODECS,

@@ -28,6 +28,7 @@ import org.raftactors.examples.released.Depots.Command;
 import org.raftactors.examples.released.Depots.Parcel;
 import org.raftactors.examples.released.Depots.Shelf;
 import org.raftactors.internal.actor.machine.StartProgress;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.commands.post.Carrier;
 import org.raftactors.internal.commands.post.Posts;
@@ -66,6 +67,7 @@ final class DepotNode implements SampleNode {
         ActorSystem.create(
             Behaviors.empty(), "depots", ConfigFactory.load(ConfigFactory.parseString(settings)));
     node = RaftNode.get(system);
+    PathChoice.get(system).set(() -> false); // Only letters leave marks.
     Depots depots = new Depots();
     var application = RaftApplication.of(Depots.CODECS, StateStore.get(system).recording(depots));
     // The last callback runs first, so this precedes the closing of the state store.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
@@ -50,6 +51,10 @@ import org.raftactors.testkit.internal.actors.OfflineStorage;
  * <p>A machine that {@linkplain Rows#call(Object) calls other systems} needs handlers, which you
  * give to {@link #with}.
  *
+ * <p>As in a cluster, some messages are applied together with the command that sends them, and
+ * others later. The kit chooses at random, but alike in each run of a test. So messages of
+ * different pairs of keys arrive in any order, and a message that throws may be run twice.
+ *
  * <p>Successive commands see the same {@code context.index()}, as those of a batch or a delivery do
  * in a cluster, and the same {@code context.timestamp()} until {@link #advance} is called.
  *
@@ -76,6 +81,7 @@ public final class MachineTestKit<C, Q, R> {
   private @Nullable Running<C, Q, R> running;
 
   private final Set<Letter> thrown = new HashSet<>();
+  private final SplittableRandom paths = new SplittableRandom(1);
   private boolean paused;
 
   private MachineTestKit(Codecs<C, Q, R> codecs, DiskMachine<C, Q, R> machine) {
@@ -87,6 +93,7 @@ public final class MachineTestKit<C, Q, R> {
       List<CallKind> kinds, Function<StateMachine<C, Q, R>, LocalPartition<C, Q, R>> begin) {
     var store = SimulatedStore.recording(machine, kinds, 0);
     var partition = begin.apply(new OfflineStorage<>(store, codecs).create());
+    partition.chooseDirect(message -> !paused && paths.nextBoolean());
     return new Running<>(partition, new LocalCalls(partition), store.disk());
   }
 

@@ -170,6 +170,9 @@ public interface Rows {
    * {@link org.raftactors.ApplyContext#sender()} names this key there. The result of that call is
    * dropped, so the target answers or refunds by sending a command back.
    *
+   * <p>Within a partition, the message often arrives in the log entry of this command. Do not rely
+   * on that, because it can always arrive later.
+   *
    * <p>At two bounds this throws, and the command then has no effect even if it catches the
    * exception. Its caller gets a rejection, and may retry with the same request id.
    *
@@ -190,7 +193,7 @@ public interface Rows {
    * <p>The delivery holds across restarts, changes of the leader, splits, merges and moves. An
    * exception from the target's {@code apply} is a refusal.
    *
-   * <p>Each pair of keys that has exchanged a message keeps a small row at both keys, which
+   * <p>Each pair of keys whose message has had to wait keeps a small row at both keys, which
    * contains the other key. If either key has no rows of its own, the cluster deletes them as
    * {@code raft-actors.background-work.forget-pairs-after} says. A stream of the target's partition
    * has each delivered command once, but not its keys, so put the keys that a reader needs into the

@@ -32,7 +32,9 @@ import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.SnapshotBase;
 import org.raftactors.internal.core.log.TermRanges;
 import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Recorded;
 import org.raftactors.internal.core.once.Skipped;
+import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.network.remoting.LargeMessages;
 import org.raftactors.internal.support.process.Stages;
@@ -124,6 +126,11 @@ public final class ReplicaLog implements FollowedLog {
     for (var command : body.commands()) {
       commands.add(command.toArray());
       types.add(command.type());
+    }
+    for (Verdict.Direct each :
+        body.isEmpty() ? List.<Verdict.Direct>of() : Recorded.directIn(entry)) {
+      commands.add(each.message().body());
+      types.add("");
     }
     return new FollowedEntry(
         entry.index(),

@@ -48,6 +48,7 @@ final class EntryEvents {
   private final Envelope read;
   private final Body body;
   private final @Nullable Verdict verdict;
+  private final List<Verdict.Direct> direct;
   private final String idHash;
   private int keyless;
 
@@ -66,18 +67,25 @@ final class EntryEvents {
     }
     Recorded record = Recorded.of(entry);
     this.verdict = record == null ? null : record.verdict();
+    this.direct =
+        isApplied && asked.idHashes().isEmpty() && verdict instanceof Verdict.Done done
+            ? done.direct()
+            : List.of();
     this.body = read.entry().body();
     this.idHash = LoggedIds.of(read.entry());
   }
 
   /**
-   * Returns the number of its commands, answers or marks, which is 0 if it has another request id.
+   * Returns the number of its commands, answers or marks, and of its direct messages. It is 0 if
+   * the entry has another request id.
    */
   int places() {
+    boolean hasOtherId = !asked.idHashes().isEmpty() && !asked.idHashes().contains(idHash);
+    return hasOtherId ? 0 : placesOfBody() + direct.size();
+  }
+
+  private int placesOfBody() {
     Packet packet = body.packet();
-    if (!asked.idHashes().isEmpty() && !asked.idHashes().contains(idHash)) {
-      return 0;
-    }
     return packet != null
             && (packet.kind() == Packet.Kind.OUTCOME || packet.kind() == Packet.Kind.RESET)
         ? packet.letters().size()
@@ -91,6 +99,11 @@ final class EntryEvents {
 
   /** Returns null unless the place concerns the key. */
   @Nullable KeyEvent at(int place) {
+    if (place >= placesOfBody()) {
+      Verdict.Direct it = direct.get(place - placesOfBody());
+      return eventOf(
+          Command.of(it.message().body()), it.message(), it.run(), Ending.of(Outcome.APPLIED));
+    }
     Packet packet = body.packet();
     Letter letter = packet == null ? null : packet.letters().get(place);
     if (packet != null && packet.kind() == Packet.Kind.RESET) {
@@ -104,9 +117,13 @@ final class EntryEvents {
       return null;
     }
     Verdict.Run run = verdict instanceof Verdict.Done done ? done.runs().get(place) : null;
+    return eventOf(body.commands().get(place), letter, run, ending);
+  }
+
+  private @Nullable KeyEvent eventOf(
+      Command command, @Nullable Letter letter, Verdict.@Nullable Run run, Ending ending) {
     Effects effects = new Effects();
     Changes.read(run == null ? NONE : run.changes(), effects);
-    Command command = body.commands().get(place);
     if (letter == null ? !isOwn(command, effects) : !letter.to().equals(asked.key())) {
       return effects.items.isEmpty() || !asked.idHashes().isEmpty()
           ? null

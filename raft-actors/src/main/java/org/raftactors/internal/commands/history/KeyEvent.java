@@ -10,7 +10,7 @@ import org.raftactors.internal.core.post.Packet;
  *
  * @param index of its entry
  * @param from the sender of a message, or the id of a call, or empty
- * @param number the number of a message within its pair, or 0
+ * @param number the number of a letter within its pair, or 0, as for a direct message
  * @param idHash names its request id, or is empty
  * @param attempts counts the times that it has failed alike within the page, and is otherwise 1
  * @param packet has the {@link #items}

@@ -13,6 +13,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.ReplicaContext;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.recording.Recorder;
+import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.codec.bounded.KeyedCodec;
@@ -96,6 +97,10 @@ public interface Post {
     }
   }
 
+  /** A scheduled command whose time has come. */
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  record Due(String name, byte[] command) {}
+
   /** What a leader knows about the times of the scheduled commands. */
   interface Schedule {
     /** Returns the log time for the next call of {@link #findDue}, or {@link Long#MAX_VALUE}. */
@@ -103,6 +108,9 @@ public interface Post {
 
     /** Finds the pairs for one {@link Packet.Kind#DUE} in a short time, and may find none yet. */
     List<Letter> findDue(long now, HeapShare memory);
+
+    /** Reads a key's first due command, and those after it that fit into a weight with it. */
+    List<Due> dueOf(String key, long now, long weight);
 
     /**
      * Returns the command that {@link #findDue} has seen waiting longest, or null if none waits.
@@ -127,11 +135,29 @@ public interface Post {
   /** Sets who is told the letters that the commands of callers send on a draft, unless stalled. */
   void watchCallers(Consumer<Letter> listener);
 
+  /** Tells that listener of a message which was expected to need no letter. */
+  void missedDirectPath(Letter ofCaller);
+
   /** Tells whether a command may be applied. Changes nothing. */
   boolean admits(ApplyContext context, Packet command);
 
   /** Applies a command that was admitted. The application has applied a delivery before. */
   void apply(ApplyContext context, Packet command);
+
+  /**
+   * Applies an admitted {@link Packet.Kind#DUE} or {@link Packet.Kind#OUTCOME} before its direct
+   * messages. Their scheduled commands and calls end without letters, and a key that has such a
+   * message sends no other due command.
+   */
+  void apply(ApplyContext context, Packet command, List<Verdict.Direct> direct);
+
+  /**
+   * Returns the waiting letters of a pair that its target lacks, in their order. The partition must
+   * own both keys. Call it only between entries.
+   *
+   * @return null if they exceed the weight, or if the pair is stalled or its marks do not fit
+   */
+  @Nullable List<Letter> undelivered(Letter pair, long weight);
 
   /**
    * Tells whether each mark that a step of forgetting names is stored exactly so. A leader may

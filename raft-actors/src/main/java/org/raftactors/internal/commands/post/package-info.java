@@ -9,6 +9,9 @@
  * <i>settles</i> the letters, which deletes them at the sender. Nothing is settled because of a
  * timeout, so relays may overlap.
  *
+ * <p>A recording leader needs no letter for most messages within its partition. {@link
+ * org.raftactors.internal.commands.post.DirectPath} has the rules.
+ *
  * <p>A restored sender can use a number again, so each letter has a hash over all letters of its
  * pair. A pair <i>stalls</i> if the target refuses a command, or if its mark is not of the sender's
  * letters. A stalled pair keeps its letters until an operator resumes it.

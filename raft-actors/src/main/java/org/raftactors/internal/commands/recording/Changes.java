@@ -2,10 +2,12 @@ package org.raftactors.internal.commands.recording;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.post.Trace;
+import org.raftactors.internal.support.util.Wtf8;
 
 /**
  * Collects what the commands of one entry change. A change names a key and a row, and never an
@@ -18,6 +20,9 @@ import org.raftactors.internal.core.post.Trace;
  *
  * <p>The changes of a command that sends or calls may begin with its {@link Trace}, which has the
  * code 127 and an empty second field. It counts towards no limit.
+ *
+ * <p>A {@link Kind#SEND} has the code 126 if its message is applied in the same entry, so that it
+ * needs no letter. That needs format level 9.
  */
 public final class Changes {
 
@@ -52,6 +57,21 @@ public final class Changes {
   /** The same with the mark that stands before the change, which is empty if there is none. */
   public interface MarkVisitor {
     void visit(Kind kind, byte[] key, byte[] first, byte[] second, byte[] mark);
+  }
+
+  /**
+   * A {@link Kind#SEND} or a {@link Kind#SCHEDULE}.
+   *
+   * @param name of the target or of the scheduled command
+   * @param offset the place of its code in the changes of its command
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  public record Later(Kind kind, String key, String name, byte[] value, int offset) {
+    public boolean isDueBy(long millis) {
+      return kind == Kind.SCHEDULE
+          && value.length > 0
+          && ByteBuffer.wrap(value).getLong() <= millis;
+    }
   }
 
   /** An entry has produced more than a record can hold. */
@@ -97,6 +117,7 @@ public final class Changes {
   /** The later commands of an entry store no trace once the traces take so many bytes. */
   private static final int ENOUGH_TRACE_BYTES = 16 << 10;
 
+  private static final byte DIRECT_CODE = 126;
   private static final byte TRACE_CODE = 127;
   private static final int TRACE_BYTES = 3 + Trace.BYTES;
 
@@ -104,6 +125,9 @@ public final class Changes {
   public static final int ROOM_FOR_MARKS = 256 << 10;
 
   private static final List<Kind> KINDS = List.of(Kind.values());
+  private static final int KEY_CODE = KINDS.indexOf(Kind.KEY);
+  private static final int SEND_CODE = KINDS.indexOf(Kind.SEND);
+  private static final int SCHEDULE_CODE = KINDS.indexOf(Kind.SCHEDULE);
   private static final int CALL_CODE = KINDS.indexOf(Kind.CALL);
   private static final byte[] NONE = new byte[0];
 
@@ -116,6 +140,7 @@ public final class Changes {
   private int markBytes;
   private int traceBytes;
   private boolean sendsOrCalls;
+  private boolean expectsDirect;
 
   /** Collects changes without marks. */
   public Changes() {
@@ -130,6 +155,15 @@ public final class Changes {
   /** Tells whether the next message may have a mark. */
   public boolean takesMark() {
     return withMarks && markBytes < ENOUGH_MARK_BYTES;
+  }
+
+  /** Says whether the following messages within the partition are likely to need no letters. */
+  public void expectDirect(boolean expects) {
+    expectsDirect = expects;
+  }
+
+  public boolean expectsDirect() {
+    return expectsDirect;
   }
 
   /** Returns the number of bytes by which marks and traces have made the changes longer. */
@@ -211,19 +245,28 @@ public final class Changes {
    * @throws IllegalArgumentException if they are malformed
    */
   public static void read(byte[] changes, Visitor visitor) {
-    readWithMarks(
-        changes, (kind, key, first, second, mark) -> visitor.visit(kind, key, first, second));
+    read(
+        changes, true, (kind, key, first, second, mark) -> visitor.visit(kind, key, first, second));
   }
 
-  /** The same for a replica, which can use the marks. */
+  /** The same for a replica, which can use the marks, and stores no direct message. */
   public static void readWithMarks(byte[] changes, MarkVisitor visitor) {
+    read(changes, false, visitor);
+  }
+
+  private static void read(byte[] changes, boolean showsDirect, MarkVisitor visitor) {
     byte[] key = NONE;
     byte[] mark = NONE;
     for (ByteBuffer in = ByteBuffer.wrap(changes).position(startOf(changes)); in.hasRemaining(); ) {
       int code = in.get() & 0xff;
       byte[] first = field(in);
       byte[] second = field(in);
-      if (code >= KINDS.size()) {
+      if (code == DIRECT_CODE) {
+        if (showsDirect) {
+          visitor.visit(Kind.SEND, key, first, second, mark);
+        }
+        mark = NONE;
+      } else if (code >= KINDS.size()) {
         throw new IllegalArgumentException("the kind " + code + " of a change is unknown");
       } else if (KINDS.get(code) == Kind.KEY) {
         key = first;
@@ -235,29 +278,53 @@ public final class Changes {
     }
   }
 
-  /**
-   * Returns the changes of one command without its calls and its trace, or the same array if it has
-   * neither. No stream shows them.
-   */
-  public static byte[] withoutCalls(byte[] changes) {
-    ByteArrayOutputStream kept = null;
-    int afterCall = 0;
+  /** Finds the messages and scheduled commands of one command, and copies no other change. */
+  public static List<Later> laterOf(byte[] changes) {
+    List<Later> found = List.of();
+    int keyAt = -1;
     for (ByteBuffer in = ByteBuffer.wrap(changes); in.hasRemaining(); ) {
-      int start = in.position();
+      int offset = in.position();
       byte code = in.get();
-      skipField(in);
-      skipField(in);
-      if (code == CALL_CODE || code == TRACE_CODE) {
-        kept = kept == null ? new ByteArrayOutputStream() : kept;
-        kept.write(changes, afterCall, start - afterCall);
-        afterCall = in.position();
+      if (code == SEND_CODE || code == SCHEDULE_CODE) {
+        String key = keyAt < 0 ? "" : text(ByteBuffer.wrap(changes).position(keyAt));
+        found = found.isEmpty() ? new ArrayList<>(1) : found;
+        found.add(new Later(KINDS.get(code), key, text(in), field(in), offset));
+      } else {
+        keyAt = code == KEY_CODE ? in.position() : keyAt;
+        skipField(in);
+        skipField(in);
       }
     }
-    if (kept == null) {
-      return changes;
+    return found;
+  }
+
+  /** Notes in the changes of a command that one of its messages needs no letter. */
+  public static void markAsDirect(byte[] changes, Later message) {
+    changes[message.offset] = DIRECT_CODE;
+  }
+
+  /**
+   * Returns the changes of one command as a stream shows them, which older clients can read. They
+   * have no calls and no trace, and all messages have the same code.
+   */
+  public static byte[] forStreams(byte[] changes) {
+    ByteBuffer kept = ByteBuffer.allocate(changes.length);
+    for (ByteBuffer in = ByteBuffer.wrap(changes); in.hasRemaining(); ) {
+      byte code = in.get();
+      int start = in.position();
+      skipField(in);
+      skipField(in);
+      if (code != CALL_CODE && code != TRACE_CODE) {
+        kept.put(code == DIRECT_CODE ? (byte) SEND_CODE : code);
+        kept.put(changes, start, in.position() - start);
+      }
     }
-    kept.write(changes, afterCall, changes.length - afterCall);
-    return kept.toByteArray();
+    return kept.hasRemaining() ? Arrays.copyOf(kept.array(), kept.position()) : kept.array();
+  }
+
+  private static String text(ByteBuffer in) {
+    byte[] field = field(in);
+    return Wtf8.decode(field, 0, field.length);
   }
 
   private static void skipField(ByteBuffer in) {

@@ -2,6 +2,7 @@ package org.raftactors.internal.core.once;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
@@ -48,11 +49,22 @@ public record Recorded(
 
   /** Tells whether an entry of any kind has a record by which none of its commands is applied. */
   static boolean showsNoEffect(LogEntry entry) {
+    return Verdict.appliesNothing(codeOfVerdict(entry));
+  }
+
+  /** Returns the direct messages in an entry of any kind. It reads only a record that has some. */
+  public static List<Verdict.Direct> directIn(LogEntry entry) {
+    Recorded record = codeOfVerdict(entry) == Verdict.Done.WITH_DIRECT ? of(entry) : null;
+    return record != null && record.verdict instanceof Verdict.Done done
+        ? done.direct()
+        : List.of();
+  }
+
+  private static byte codeOfVerdict(LogEntry entry) {
     Payload payload = entry.payload();
-    return entry.kind() == EntryKind.HOSTED
-        && isIn(payload)
-        && payload.length() > HEADER_BYTES
-        && Verdict.appliesNothing(payload.bytes()[payload.offset() + HEADER_BYTES]);
+    return entry.kind() == EntryKind.HOSTED && isIn(payload) && payload.length() > HEADER_BYTES
+        ? payload.bytes()[payload.offset() + HEADER_BYTES]
+        : -1;
   }
 
   /** Returns the size of the payload that {@link #around} would make. */

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.log.LogEntry;
+import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.core.post.Packet;
 
 /**
  * The part of a {@linkplain Recorded record} that stands in for the application.
@@ -18,6 +20,8 @@ import org.raftactors.internal.core.log.LogEntry;
  *           length of its changes (4), and the changes
  * failed:   3, place of the command (4), position of a key or {@link FailureCause} (8), text in UTF-8
  * answered: 4, {@link Outcome}
+ * direct:   5, the number of {@link Direct} messages (4), for each its letter and its name as in a
+ *           {@link Packet} and its result and changes as above, and then the commands as above
  * </pre>
  */
 public sealed interface Verdict {
@@ -32,9 +36,10 @@ public sealed interface Verdict {
     return switch (code) {
       case 0 -> Empty.PASSED;
       case 1 -> Empty.NOT_RUN;
-      case 2 -> Done.read(in);
+      case 2 -> Done.read(in, 0);
       case 3 -> Failed.read(in);
       case 4 -> new Answered(Outcome.decode(Buffers.take(in, in.remaining())));
+      case Done.WITH_DIRECT -> Done.read(in, in.getInt());
       default -> throw new IllegalArgumentException("the verdict " + code + " is unknown");
     };
   }
@@ -70,21 +75,68 @@ public sealed interface Verdict {
    */
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   record Run(byte @Nullable [] result, byte[] changes) {
+    private static Run read(ByteBuffer in) {
+      int length = in.getInt();
+      byte[] result = length == -1 ? null : Buffers.take(in, length);
+      return new Run(result, Buffers.take(in, in.getInt()));
+    }
+
+    private void writeTo(ByteBuffer out) {
+      if (result == null) {
+        out.putInt(-1);
+      } else {
+        out.putInt(result.length).put(result);
+      }
+      out.putInt(changes.length).put(changes);
+    }
+
     public int size() {
       return 2 * Integer.BYTES + (result == null ? 0 : result.length) + changes.length;
     }
   }
 
-  /** All commands have returned. */
-  record Done(List<Run> runs) implements Verdict {
-    private static Done read(ByteBuffer in) {
+  /**
+   * A message that was applied after the commands of an entry. Needs format level 9.
+   *
+   * @param message has a number only if it was a waiting letter, which moves its target's mark
+   * @param name of the scheduled command or the call that ends with this message, or else empty
+   */
+  record Direct(Letter message, String name, Run run) {
+    private static Direct read(ByteBuffer in) {
+      try {
+        return new Direct(Packet.letter(in), Packet.key(in), Run.read(in));
+      } catch (IndexOutOfBoundsException e) {
+        throw new IllegalArgumentException("a direct message is malformed", e);
+      }
+    }
+
+    public boolean wasLetter() {
+      return message.number() != 0;
+    }
+
+    public int size() {
+      return Packet.sizeOf(message) + Integer.BYTES + 2 * name.length() + run.size();
+    }
+  }
+
+  /** All commands have returned. A packet with direct messages may have no command. */
+  record Done(List<Run> runs, List<Direct> direct) implements Verdict {
+    static final byte WITH_DIRECT = 5;
+
+    public Done(List<Run> runs) {
+      this(runs, List.of());
+    }
+
+    private static Done read(ByteBuffer in, int messages) {
+      List<Direct> direct = messages > 0 ? new ArrayList<>(1) : List.of();
+      while (direct.size() < messages) {
+        direct.add(Direct.read(in));
+      }
       List<Run> runs = new ArrayList<>(1);
-      do {
-        int length = in.getInt();
-        byte[] result = length == -1 ? null : Buffers.take(in, length);
-        runs.add(new Run(result, Buffers.take(in, in.getInt())));
-      } while (in.hasRemaining());
-      return new Done(runs);
+      while (in.hasRemaining() || (runs.isEmpty() && direct.isEmpty())) {
+        runs.add(Run.read(in));
+      }
+      return new Done(runs, direct);
     }
 
     /** Returns the answer to the proposer of these commands. */
@@ -102,7 +154,10 @@ public sealed interface Verdict {
 
     @Override
     public int size() {
-      int size = 1;
+      int size = direct.isEmpty() ? 1 : 1 + Integer.BYTES;
+      for (Direct each : direct) {
+        size += each.size();
+      }
       for (Run run : runs) {
         size += run.size();
       }
@@ -111,15 +166,17 @@ public sealed interface Verdict {
 
     @Override
     public void writeTo(ByteBuffer out) {
-      out.put((byte) 2);
-      for (Run run : runs) {
-        if (run.result == null) {
-          out.putInt(-1);
-        } else {
-          out.putInt(run.result.length).put(run.result);
-        }
-        out.putInt(run.changes.length).put(run.changes);
+      if (direct.isEmpty()) {
+        out.put((byte) 2);
+      } else {
+        out.put(WITH_DIRECT).putInt(direct.size());
       }
+      for (Direct each : direct) {
+        Packet.putLetter(out, each.message);
+        Packet.putKey(out, each.name);
+        each.run.writeTo(out);
+      }
+      runs.forEach(run -> run.writeTo(out));
     }
   }
 

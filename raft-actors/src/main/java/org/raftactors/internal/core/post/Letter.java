@@ -92,6 +92,15 @@ public record Letter(
     return new Letter(from, to, 0, Long.MIN_VALUE, 0, 0);
   }
 
+  /** Returns a message without a number, which is applied without being stored. */
+  public static Letter direct(String from, String to, byte[] command) {
+    return new Letter(from, to, 0, 0, 0, 0, command);
+  }
+
+  public boolean isToItself() {
+    return from.equals(to);
+  }
+
   /** Returns the mark before the first letter of this letter's pair. */
   public Letter none() {
     return none(from, to);

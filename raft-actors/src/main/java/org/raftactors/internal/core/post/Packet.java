@@ -80,7 +80,9 @@ public record Packet(Kind kind, List<Letter> letters) {
      * Asks for a {@code CallPage}. A letter without a body asks only for the call {@code to} of the
      * key {@code from}.
      */
-    CALLS;
+    CALLS,
+    /** Holds pairs whose messages may all have been applied directly. Needs format level 9. */
+    HOLD_DIRECT;
 
     /** Tells whether a command is a step in forgetting pairs. */
     public boolean forgets() {
@@ -96,6 +98,7 @@ public record Packet(Kind kind, List<Letter> letters) {
       return compareTo(RESET) <= 0
           || this == HOLD
           || this == HOLD_FORGOTTEN
+          || this == HOLD_DIRECT
           || this == DUE
           || this == OUTCOME
           || this == SUSPEND
@@ -139,28 +142,31 @@ public record Packet(Kind kind, List<Letter> letters) {
     return 5 + letters.stream().mapToInt(Packet::sizeOf).sum();
   }
 
-  private static int sizeOf(Letter letter) {
+  public static int sizeOf(Letter letter) {
     return (int) letter.weight() - 128 + 44 + (letter.isLive() ? 0 : Long.BYTES);
   }
 
   @SuppressWarnings("EnumOrdinal")
   public ByteBuffer writeTo(ByteBuffer out) {
     out.put((byte) kind.ordinal()).putInt(letters.size());
-    for (Letter letter : letters) {
-      putKey(out, letter.from());
-      putKey(out, letter.to());
-      out.putLong(letter.number()).putLong(letter.sentAt());
-      out.putLong(letter.previous()).putLong(letter.hash());
-      if (letter.isLive()) {
-        out.putInt(letter.body().length).put(letter.body());
-      } else {
-        out.putInt(-letter.stage().ordinal()).putLong(letter.since());
-      }
-    }
+    letters.forEach(letter -> putLetter(out, letter));
     return out;
   }
 
-  private static void putKey(ByteBuffer out, String key) {
+  @SuppressWarnings("EnumOrdinal")
+  public static void putLetter(ByteBuffer out, Letter letter) {
+    putKey(out, letter.from());
+    putKey(out, letter.to());
+    out.putLong(letter.number()).putLong(letter.sentAt());
+    out.putLong(letter.previous()).putLong(letter.hash());
+    if (letter.isLive()) {
+      out.putInt(letter.body().length).put(letter.body());
+    } else {
+      out.putInt(-letter.stage().ordinal()).putLong(letter.since());
+    }
+  }
+
+  public static void putKey(ByteBuffer out, String key) {
     out.putInt(key.length());
     for (int i = 0; i < key.length(); i++) {
       out.putChar(key.charAt(i));
@@ -182,7 +188,7 @@ public record Packet(Kind kind, List<Letter> letters) {
   }
 
   @SuppressWarnings("EnumOrdinal") // part of the format
-  private static Letter letter(ByteBuffer in) {
+  public static Letter letter(ByteBuffer in) {
     String from = key(in);
     String to = key(in);
     long number = in.getLong();
@@ -195,12 +201,13 @@ public record Packet(Kind kind, List<Letter> letters) {
             .inStage(Letter.Stage.values()[-in.getInt()], in.getLong());
   }
 
-  private static String key(ByteBuffer in) {
+  public static String key(ByteBuffer in) {
     int length = count(in);
     if (length == 0) {
       return "";
     }
     char[] units = new char[length];
+
     for (int i = 0; i < units.length; i++) {
       units[i] = in.getChar();
     }

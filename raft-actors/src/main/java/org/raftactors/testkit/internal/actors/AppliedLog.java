@@ -23,12 +23,14 @@ final class AppliedLog {
   /**
    * A command, where it stands, and what came out of it; as bytes, which is what leaves a replica.
    *
+   * @param place in its log entry, where direct messages follow their senders
    * @param message the keys and the command, if another key has sent it
    * @param changes what the leader has recorded; null if each replica runs the command
    */
   @SuppressWarnings("ArrayRecordComponent") // compared by hand
   record Entry(
       long index,
+      int place,
       long term,
       long timestampMillis,
       byte[] command,
@@ -51,7 +53,24 @@ final class AppliedLog {
     }
   }
 
-  private final TreeMap<Long, Entry> entries = new TreeMap<>();
+  private record Place(long index, int inEntry) implements Comparable<Place> {
+    static Place of(ApplyContext context) {
+      return new Place(context.index(), context.placeInEntry());
+    }
+
+    static Place endOf(long index) {
+      return new Place(index, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      return index != other.index
+          ? Long.compare(index, other.index)
+          : Integer.compare(inEntry, other.inEntry);
+    }
+  }
+
+  private final TreeMap<Place, Entry> entries = new TreeMap<>();
   private final Map<String, Entry> byName = new TreeMap<>();
   private final List<Gap> gaps = new ArrayList<>();
   private final Findings findings;
@@ -59,7 +78,7 @@ final class AppliedLog {
   private final LongConsumer firsts;
   boolean hasSchedules;
 
-  /** What recording leaders have run, by term and index. Not all of it gets committed. */
+  /** What recording leaders have run, by term, index and place. Not all of it gets committed. */
   final Map<List<Long>, ObservedRecorder.Evaluated> evaluated = new HashMap<>();
 
   /** The names of the commands that have thrown at a recording leader. */
@@ -80,8 +99,13 @@ final class AppliedLog {
     return entries.values();
   }
 
+  /** The first command of an index. */
   @Nullable Entry at(long index) {
-    return entries.get(index);
+    return entries.get(new Place(index, 0));
+  }
+
+  Collection<Entry> allAt(long index) {
+    return entries.subMap(new Place(index, 0), Place.endOf(index)).values();
   }
 
   /**
@@ -104,7 +128,7 @@ final class AppliedLog {
 
   /** The first one behind an index. */
   @Nullable Entry after(long index) {
-    Map.Entry<Long, Entry> next = entries.higherEntry(index);
+    Map.Entry<Place, Entry> next = entries.higherEntry(Place.endOf(index));
     return next == null ? null : next.getValue();
   }
 
@@ -120,12 +144,12 @@ final class AppliedLog {
 
   /** Those up to an index. */
   Collection<Entry> upToIndex(long index) {
-    return entries.headMap(index, true).values();
+    return entries.headMap(Place.endOf(index)).values();
   }
 
   /** The progress of a replica whose state is that of an index. */
   Progress upTo(long index) {
-    Map.Entry<Long, Entry> last = entries.floorEntry(index);
+    Map.Entry<Place, Entry> last = entries.floorEntry(Place.endOf(index));
     return last == null ? Progress.NONE : last.getValue().progress();
   }
 
@@ -144,9 +168,9 @@ final class AppliedLog {
               .formatted(who, inside.index(), label, inside.index()));
     }
     Gap gap = new Gap(who, inside.index(), label);
-    Long lacking = entries.higherKey(inside.index());
-    if (lacking != null && lacking <= label) {
-      findings.violated(Checks.APPLIED_ONCE_IN_ORDER, gap.text(lacking));
+    Entry lacking = after(inside.index());
+    if (lacking != null && lacking.index() <= label) {
+      findings.violated(Checks.APPLIED_ONCE_IN_ORDER, gap.text(lacking.index()));
     } else if (label > inside.index()) {
       gaps.add(gap); // somebody may yet apply a command there
     }
@@ -169,23 +193,23 @@ final class AppliedLog {
   void applying(String who, Progress progress, ApplyContext context, byte[] command) {
     long last = progress.index();
     long index = context.index();
-    if (index <= last) {
+    if (context.placeInEntry() == 0 ? index <= last : index != last) {
       findings.violated(
           Checks.APPLIED_ONCE_IN_ORDER, who + " applies index " + index + " after " + last);
     }
-    Long skipped = entries.higherKey(last);
-    if (skipped != null && skipped < index) {
+    Entry skipped = after(last);
+    if (skipped != null && skipped.index() < index) {
       findings.violated(
           Checks.APPLIED_ONCE_IN_ORDER,
-          who + " applies index " + index + " after " + last + ", without " + skipped);
+          who + " applies index " + index + " after " + last + ", without " + skipped.index());
     }
     for (Gap gap : gaps) {
       if (index > gap.from() && index <= gap.to()) {
         findings.violated(Checks.APPLIED_ONCE_IN_ORDER, gap.text(index));
       }
     }
-    Entry known = entries.get(index);
-    if (known == null && !entries.isEmpty() && entries.lastKey() > index) {
+    Entry known = entries.get(Place.of(context));
+    if (known == null && !entries.isEmpty() && entries.lastKey().index > index) {
       findings.violated(
           Checks.SAME_LOG,
           who + " applies a command at index " + index + ", where the others have none");
@@ -219,6 +243,7 @@ final class AppliedLog {
     Entry entry =
         new Entry(
             context.index(),
+            context.placeInEntry(),
             context.term(),
             context.timestamp().toEpochMilli(),
             command,
@@ -232,16 +257,16 @@ final class AppliedLog {
                         Letter.none(from, context.target().orElseThrow()).followedBy(0, command))
                 .orElse(null),
             changes);
-    Entry known = entries.putIfAbsent(entry.index(), entry);
-    if (known == null) {
+    Entry known = entries.putIfAbsent(Place.of(context), entry);
+    if (known == null && entry.place() == 0) {
       firsts.accept(entry.index());
       context.typeName().ifPresent(name -> name(name, entry));
-    } else if (!known.progress().equals(progress)) {
+    } else if (known != null && !known.progress().equals(progress)) {
       findings.violated(
           Checks.SAME_LOG,
           "%s has applied %s, where %s had %s"
               .formatted(who, progress, known.by(), known.progress()));
-    } else if (compareResults && !Arrays.equals(known.result(), result)) {
+    } else if (known != null && compareResults && !Arrays.equals(known.result(), result)) {
       findings.violated(
           Checks.DETERMINISTIC_APPLY,
           "the command %s at index %d has the result %s at %s, and %s at %s"

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.StateMachine;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.testkit.Fault;
 import org.raftactors.testkit.Feature;
@@ -64,6 +66,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
     this.random = randoms.of("cluster");
     this.machines = randoms.of("calls of state machines");
     this.stallNanos = conditions.stallNanos();
+    PathChoice.get(Adapter.toTyped(system.classic())).set(randoms.of("paths")::nextBoolean);
     this.network = new Network(system, randoms.of("network"), conditions, trace);
     this.config =
         ConfigFactory.parseString(settings(plan, conditions, load, randoms.of("features")))

@@ -270,7 +270,7 @@ final class History<C, Q, R> {
         C command = codecs.command().decode(entry.command(), 0, entry.command().length);
         seen.add(
             new org.raftactors.testkit.linearizability.Operation<>(
-                -entry.index(),
+                -1 - seen.size(),
                 time,
                 time,
                 new Operation.Command<>(command),

@@ -5,9 +5,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -17,11 +20,13 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.codec.CodecException;
 import org.raftactors.internal.actor.machine.applying.BatchContext;
+import org.raftactors.internal.actor.machine.applying.EntryApplier;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
 import org.raftactors.internal.actor.machine.host.DecodingFailure;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.commands.calls.StoredCalls;
+import org.raftactors.internal.commands.post.DirectPath;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.post.StoredCommands;
 import org.raftactors.internal.commands.recording.Changes;
@@ -29,13 +34,14 @@ import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.Payload;
-import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
 import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 import org.raftactors.internal.support.memory.HeapShare;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /**
  * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its
@@ -67,6 +73,8 @@ public final class LocalPartition<C, Q, R> {
 
   private @Nullable Letter lastDelivered;
   private Consumer<byte[]> onChanges = changes -> {};
+  private Predicate<Letter> isDirect = message -> false;
+  private BiConsumer<Letter, @Nullable R> onDirect = (message, result) -> {};
 
   /** Drives an empty instance that an {@link OfflineStorage} has made, from a log time on. */
   public LocalPartition(Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis) {
@@ -143,9 +151,12 @@ public final class LocalPartition<C, Q, R> {
       throw new CodecException("the key of the command " + excess);
     }
     var unused = limits.encode(codecs.command(), command, CodecCalls.MAX_LOCAL_BYTES);
-    R result = evaluate(nextEntry(), ReadBack.encodeExactly(codecs.command(), command));
-    endBatch();
-    return copy(codecs.result(), result);
+    EntryContext entry = nextEntry();
+    Recorder.Draft draft = recorder.draft(limits);
+    Verdict.Run run =
+        evaluate(draft, entry, ReadBack.encodeExactly(codecs.command(), command), true);
+    applyWithMessages(entry, draft, null, List.of(run));
+    return resultOf(run);
   }
 
   public R query(Q query) {
@@ -185,22 +196,33 @@ public final class LocalPartition<C, Q, R> {
     }
     lastDelivered = letter;
     EntryContext entry = nextEntry();
-    Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letter));
-    R result = evaluate((BatchContext) entry.of(body, 0), letter.body());
+    BatchContext context = entry.of(letter, 0);
+    Verdict.Run run = evaluate(recorder.draft(limits), context, letter.body(), false);
+    recorder.redo(context, run.changes());
+    onChanges.accept(run.changes());
     post.apply(entry, new Packet(Packet.Kind.DELIVER, List.of(letter.mark())));
     post.apply(entry, new Packet(Packet.Kind.SETTLE, List.of(letter.mark())));
     endBatch();
-    return result;
+    return resultOf(run);
   }
 
-  /** Turns the scheduled commands that are due into waiting messages. */
+  /** Runs the scheduled commands that are due, or turns them into waiting messages. */
   public void sendDue() {
     while (nextDue() <= millis) {
       for (Letter key : post.timetable().findDue(millis, memory)) {
-        post.apply(nextEntry(), new Packet(Packet.Kind.DUE, List.of(key)));
-        endBatch();
+        take(new Packet(Packet.Kind.DUE, List.of(key)));
       }
     }
+  }
+
+  /** Sets who tells whether a message, a due command or an outcome may take the direct path. */
+  public void chooseDirect(Predicate<Letter> choice) {
+    isDirect = choice;
+  }
+
+  /** Shows each direct message with its result, once its entry is applied. */
+  void onDirect(BiConsumer<Letter, @Nullable R> listener) {
+    onDirect = listener;
   }
 
   /** Shows the changes of each command that succeeds from now on. */
@@ -247,13 +269,62 @@ public final class LocalPartition<C, Q, R> {
     return attempt.answerOf(command, failure, codecs.command(), limits);
   }
 
-  /** Ends a call by its outcome, which becomes a waiting message, unless the call has ended. */
+  /**
+   * Ends a call by its outcome, which runs or becomes a waiting message, unless the call has ended.
+   */
   void store(Letter outcome) {
-    Packet packet = new Packet(Packet.Kind.OUTCOME, List.of(outcome));
-    if (Post.take(post, nextEntry(), packet, none -> {}) != Post.DONE) {
-      throw new IllegalStateException("a partition with all keys has refused an outcome");
+    take(new Packet(Packet.Kind.OUTCOME, List.of(outcome)));
+  }
+
+  private void take(Packet packet) {
+    applyWithMessages(nextEntry(), recorder.draft(limits), packet, List.of());
+  }
+
+  /** Applies an entry, together with those of its messages that take the direct path. */
+  private void applyWithMessages(
+      EntryContext entry, Recorder.Draft draft, @Nullable Packet packet, List<Verdict.Run> runs) {
+    List<Verdict.Direct> direct =
+        new DirectPath(post, draft, new HashSet<>(), false)
+            .run(entry, packet, runs, Changes.MAX_BYTES, new Messages(entry, draft));
+    for (Verdict.Run run : runs) {
+      recorder.redo(entry, run.changes());
+      onChanges.accept(run.changes());
     }
+    EntryApplier.redoDirect(recorder, post, entry, packet, new Verdict.Done(runs, direct));
+    index += direct.size(); // Each command is shown at a place of its own.
     endBatch();
+    for (Verdict.Direct each : direct) {
+      delivered++;
+      lastDelivered = each.message();
+      onChanges.accept(each.run().changes());
+      onDirect.accept(each.message(), resultOf(each.run()));
+    }
+  }
+
+  /** Leaves each failure to the delivery of the letter. */
+  private final class Messages implements DirectPath.Runner {
+    private final EntryContext entry;
+    private final Recorder.Draft draft;
+
+    Messages(EntryContext entry, Recorder.Draft draft) {
+      this.entry = entry;
+      this.draft = draft;
+    }
+
+    @Override
+    public boolean takes(Letter message) {
+      return delivered < MOST_MESSAGES && isDirect.test(message);
+    }
+
+    @Override
+    public Verdict.@Nullable Run run(Letter message, int place) {
+      try {
+        return evaluate(draft, entry.of(message, place), message.body(), false);
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
+        return null;
+      }
+    }
   }
 
   C commandOf(Letter letter) {
@@ -261,21 +332,25 @@ public final class LocalPartition<C, Q, R> {
   }
 
   @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
-  private R evaluate(BatchContext context, byte[] bytes) {
+  private Verdict.Run evaluate(
+      Recorder.Draft draft, BatchContext context, byte[] bytes, boolean hasCaller) {
     C command = decode(codecs.command(), bytes);
     Changes changes = new Changes();
-    Recorder.Draft draft = recorder.draft(limits);
     draft.beginEntry();
-    boolean hasCaller = context.sender().isEmpty();
-    var shown = ObservedRecorder.sharingItsIndex(ObservedRecorder.repeatable(context));
+    var shown =
+        ObservedRecorder.sharingItsIndex(
+            ObservedRecorder.repeatable(context), index + context.placeInEntry());
     R result = (R) draft.run(shown, command, hasCaller, changes);
-    if (result != null || hasCaller) {
-      encode(codecs.result(), result, limits, Changes.MAX_BYTES);
-    }
-    byte[] recorded = changes.endCommand();
-    recorder.redo(context, recorded);
-    onChanges.accept(recorded);
-    return result;
+    byte[] encoded =
+        result != null || hasCaller
+            ? encode(codecs.result(), result, limits, Changes.MAX_BYTES)
+            : null;
+    return new Verdict.Run(encoded, changes.endCommand());
+  }
+
+  @SuppressWarnings("NullAway") // The result of a message may be null.
+  private R resultOf(Verdict.Run run) {
+    return run.result() == null ? null : decode(codecs.result(), run.result());
   }
 
   private EntryContext nextEntry() {

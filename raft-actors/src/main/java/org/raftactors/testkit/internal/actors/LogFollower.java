@@ -59,8 +59,9 @@ final class LogFollower {
           "gets index " + entry.index() + " instead of " + (next == null ? "none" : next.index()));
     } else if (next.term() != entry.term()
         || next.timestampMillis() != entry.millis()
-        || entry.commands().size() != 1
-        || !Arrays.equals(next.command(), entry.commands().get(0))) {
+        || !Arrays.deepEquals(
+            cluster.log().allAt(entry.index()).stream().map(AppliedLog.Entry::command).toArray(),
+            entry.commands().toArray())) {
       violated("gets another entry than was applied at index " + entry.index());
     }
     reached = States.token(entry.term(), entry.index());

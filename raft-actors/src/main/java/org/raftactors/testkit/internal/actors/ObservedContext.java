@@ -30,9 +30,10 @@ record ObservedContext(
     return codecs.command();
   }
 
+  /** A new leader may not know yet what its peers read, and no replay could repeat that. */
   @Override
   public boolean mayWriteNewestFormats() {
-    return real.mayWriteNewestFormats();
+    return true;
   }
 
   @Override

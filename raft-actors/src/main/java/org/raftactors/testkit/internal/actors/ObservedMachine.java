@@ -58,6 +58,16 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     }
 
     @Override
+    public int placeInEntry() {
+      return context.placeInEntry();
+    }
+
+    @Override
+    public int commandsInEntry() {
+      return context.commandsInEntry();
+    }
+
+    @Override
     public boolean owns(String key) {
       return context.owns(key);
     }

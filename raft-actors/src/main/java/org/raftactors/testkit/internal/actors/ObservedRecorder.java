@@ -60,8 +60,7 @@ final class ObservedRecorder<C, Q, R> {
    * Shows the single commands of successive entries as those of one entry. In a cluster, batches
    * and messages share an index only by chance, so a row that is named by it would pass most tests.
    */
-  static BatchContext sharingItsIndex(BatchContext context) {
-    long before = context.index() - 1;
+  static BatchContext sharingItsIndex(BatchContext context, long before) {
     var shown = replacing(BatchContext.class, context, "index", none -> before / SHARING + 1);
     shown = replacing(BatchContext.class, shown, "placeInEntry", none -> (int) (before % SHARING));
     return replacing(BatchContext.class, shown, "commandsInEntry", none -> SHARING);
@@ -101,7 +100,7 @@ final class ObservedRecorder<C, Q, R> {
   }
 
   private static List<Long> positionOf(ApplyContext context) {
-    return List.of(context.term(), context.index());
+    return List.of(context.term(), context.index(), (long) context.placeInEntry());
   }
 
   /** Passes all calls on to a target, apart from those of one method. */

@@ -2,6 +2,7 @@ package org.raftactors.testkit.internal.actors;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,9 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
   private final List<C> applied = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
 
+  /** The lines of the direct messages of the running request, or null between requests. */
+  private @Nullable List<String> ofRequest;
+
   /** The exceptions of the messages that still wait, by their pairs of keys. */
   private final Map<List<String>, Exception> stalled = new LinkedHashMap<>();
 
@@ -69,6 +73,7 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
     machine = plan.machines().get().get();
     partition = new LocalPartition<>(plan.codecs(), machine, shownMillis);
     partition.onChanges(judge::recorded);
+    partition.onDirect(this::arrivedDirectly);
     calls = new RacingCalls(partition, judge, this::note);
     try {
       steps.forEach(step -> step.accept(this));
@@ -112,7 +117,8 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
       boolean leaps = pace == 0 && plan.has(Fault.CLOCKS);
       long usual = pace == 1 ? 0 : 100; // Callers' commands can have the same timestamp.
       long millis = leaps ? 1000 * LEAP_SECONDS[random.nextInt(LEAP_SECONDS.length)] : usual;
-      steps.add(play -> play.advance(millis));
+      long paths = random.nextLong();
+      steps.add(play -> play.advance(millis, paths, arrival / 2));
       steps.add(play -> play.perform(operation));
       for (long order : random.longs(2).toArray()) {
         if (plan.calls() != null) {
@@ -151,7 +157,20 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
     return found;
   }
 
-  private void advance(long millis) {
+  private void arrivedDirectly(Letter message, @Nullable R result) {
+    delivered.add(message);
+    String line = line(message, partition.commandOf(message), String.valueOf(result));
+    if (ofRequest == null) {
+      note(line);
+    } else {
+      ofRequest.add(line);
+    }
+  }
+
+  /** From now on, a share of the messages takes the direct path. */
+  private void advance(long millis, long paths, double share) {
+    partition.chooseDirect(
+        it -> new SplittableRandom(paths + Arrays.hashCode(it.body())).nextDouble() < share);
     partition.advanceTo(partition.millis() + millis);
     partition.sendDue();
   }
@@ -194,7 +213,7 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
   /** Ends as a {@link Run} does, by skipping a year three times. */
   private void comeToRest() {
     for (int years = 0; years <= 3; years++) {
-      advance(years == 0 ? 0 : NodeClock.YEAR_MILLIS);
+      advance(years == 0 ? 0 : NodeClock.YEAR_MILLIS, 0, 0);
       long order = 0;
       while (deliver(order, 1) || calls.finishAll()) {
         order++;
@@ -211,8 +230,11 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   /** Notes a request with its outcome, and returns false if it has thrown an exception. */
   private boolean attempt(@Nullable Letter message, Object request, Supplier<R> call) {
+    List<String> direct = new ArrayList<>(0);
+    ofRequest = direct;
     try {
       note(line(message, request, String.valueOf(call.get())));
+      direct.forEach(this::note);
       return true;
     } catch (Error | CodecException e) {
       note(line(message, request, "fails"));
@@ -222,6 +244,8 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
         note(line(message, request, "throws " + e));
       }
       return false;
+    } finally {
+      ofRequest = null;
     }
   }
 

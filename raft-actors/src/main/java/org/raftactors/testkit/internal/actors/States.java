@@ -23,9 +23,7 @@ import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.Payload;
 import org.raftactors.internal.core.membership.Fence;
-import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
-import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.codec.bounded.Replaying;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -161,32 +159,26 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     Letter message = entry.message();
     var shown =
         new ObservedMachine.Unnamed(
-            message == null
-                ? context
-                : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
-            log);
+            message == null ? context : context.of(message, entry.place()), log);
     if (entry.changes() == null) {
       return plan.codecs().result().encode(machine.apply(shown, command));
-    } else if (plan.deterministicApply() && plan.calls() != null) {
-      return LocalPartition.encode(plan.codecs().result(), record(machine, shown, command), shown);
     } else if (plan.deterministicApply()) {
-      R result = machine.apply(ObservedRecorder.repeatable(shown), command);
-      return LocalPartition.encode(plan.codecs().result(), result, shown);
+      return LocalPartition.encode(plan.codecs().result(), record(machine, shown, command), shown);
     }
     OfflineStorage.recorderOf(machine).redo(shown, entry.changes());
     machine.endBatch(entry.index());
     return entry.result();
   }
 
-  /** Runs a command again as a recording leader does, because only such a leader can call. */
+  /** Runs a command again as a recording leader does, but without bounds on what waits. */
   @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
   private R record(StateMachine<C, Q, R> machine, BatchContext context, C command) {
     Recorder recorder = OfflineStorage.recorderOf(machine);
     Recorder.Draft draft = recorder.draft();
     Changes changes = new Changes();
     draft.beginEntry();
-    boolean hasCaller = context.sender().isEmpty();
-    R result = (R) draft.run(ObservedRecorder.repeatable(context), command, hasCaller, changes);
+
+    R result = (R) draft.run(ObservedRecorder.repeatable(context), command, false, changes);
     recorder.redo(context, changes.endCommand());
     machine.endBatch(context.index());
     return result;

@@ -23,6 +23,7 @@ import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.Recorded;
 import org.raftactors.internal.core.once.Verdict;
+import org.raftactors.internal.core.post.Letter;
 
 class AppliedCommandTest {
 
@@ -77,6 +78,27 @@ class AppliedCommandTest {
     var sent = FollowedOutcomes.of(new LogEntry(1, 1, 0, EntryKind.HOSTED, record));
 
     assertThat(sent.runs()).map(Verdict.Run::changes).containsExactly(expected);
+  }
+
+  @Test
+  void directMessage_reachesAReader_inTheFormOfTheLastRelease() {
+    Changes changes = new Changes();
+    changes.add(Changes.Kind.SEND, new byte[] {'a'}, new byte[] {'b'}, new byte[] {7});
+    byte[] plain = changes.endCommand();
+    byte[] marked = plain.clone();
+    Changes.markAsDirect(marked, Changes.laterOf(marked).getFirst());
+    var credit = new Verdict.Run(null, new byte[0]);
+    var direct = new Verdict.Direct(Letter.direct("a", "b", new byte[] {7}), "", credit);
+    var verdict = new Verdict.Done(List.of(new Verdict.Run(null, marked)), List.of(direct));
+    var request = new ExactlyOnceEntry.Plain(0, Body.of(Command.of(new byte[1])));
+    Payload record =
+        new Recorded(verdict, 0, 0, 0, Recorded.NO_ID).around(Payload.of(request.encode()));
+
+    var sent = FollowedOutcomes.of(new LogEntry(1, 1, 0, EntryKind.HOSTED, record));
+
+    assertThat(sent.verdict()[0]).isEqualTo((byte) 2);
+    assertThat(sent.senders()).containsExactly(null, "a");
+    assertThat(sent.runs()).map(Verdict.Run::changes).containsExactly(plain, new byte[0]);
   }
 
   @Test

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.Payload;
+import org.raftactors.internal.core.post.Letter;
 
 class RecordedTest {
 
@@ -31,7 +32,19 @@ class RecordedTest {
               0,
               0,
               Recorded.NO_ID),
-          new Recorded(new Verdict.Answered(Outcome.of(Outcome.Kind.LOST)), 4, 0, 0, 7));
+          new Recorded(new Verdict.Answered(Outcome.of(Outcome.Kind.LOST)), 4, 0, 0, 7),
+          new Recorded(
+              new Verdict.Done(
+                  List.of(),
+                  List.of(
+                      new Verdict.Direct(
+                          Letter.direct("a", "a", new byte[] {9}),
+                          "n",
+                          new Verdict.Run(null, new byte[0])))),
+              5,
+              0,
+              0,
+              Recorded.NO_ID));
 
   @Test
   void records_haveTheirDocumentedBytes() {
@@ -45,6 +58,9 @@ class RecordedTest {
             04 00 fe 00000002 00000000 0000000d 02 ffffffff 00000004 02016100
             04 00 ff 00000003 00000000 0000000e 03 00000001 4974546872657721 45
             04 00 07 00000004 00000000 00000012 04 01 0000000000000000 0000000000000000
+            04 00 ff 00000005 00000000 00000044 05 00000001 000000010061 000000010061 \
+              0000000000000000 0000000000000000 0000000000000000 0000000000000000 0000000109 \
+              00000001006e ffffffff 00000000
             """
                 .replace(" ", "")
                 .lines()

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +152,8 @@ class JacksonMessageTest {
 
   @Test
   void outcomes_comeBack() {
-    var outcomes = Optional.of(new FollowedOutcomes(List.of("payer"), new byte[] {2, 7}));
+    var outcomes =
+        Optional.of(new FollowedOutcomes(Arrays.asList(null, "payer"), new byte[] {2, 7}));
     var entry = new FollowedEntry(9, 1, 5, List.of(), List.of(), 3, Optional.empty(), outcomes);
     var page = new FollowedPage(1, FollowedPage.Outcome.READ, 9, 1, List.of(entry), 3);
     var serializer = (SerializerWithStringManifest) serialization.findSerializerFor(page);

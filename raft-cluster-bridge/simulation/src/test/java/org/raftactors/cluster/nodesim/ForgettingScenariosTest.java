@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.operator.Recovering;
+import org.raftactors.cluster.nodesim.state.Paths;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.monitoring.Counter;
@@ -38,7 +39,7 @@ class ForgettingScenariosTest {
   private boolean refuses;
 
   private RecordingNode start(int nodes, String quiet) {
-    var node = new RecordingNode(nodes, Map.of(Recording.FORGET_AFTER, quiet));
+    var node = new RecordingNode(nodes, Map.of(Recording.FORGET_AFTER, quiet, Paths.PERCENT, 0));
     node.code =
         (context, key, verb, state) -> {
           if (verb.startsWith("send ")) {

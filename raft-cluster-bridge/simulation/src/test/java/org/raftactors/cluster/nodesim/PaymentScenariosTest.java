@@ -15,6 +15,8 @@ import org.raftactors.cluster.nodesim.clients.Payments;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.levels.LevelCall;
+import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Money;
@@ -26,6 +28,8 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Packets;
+import org.raftactors.cluster.nodesim.state.Paths;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 
@@ -121,6 +125,24 @@ class PaymentScenariosTest {
     add(14_000, PartitionCall.MERGE);
     List.of(3_000, 8_000, 14_000).forEach(at -> add(at, PaymentAction.PAYMENTS));
     reach(3, false, "read model rebuilt");
+  }
+
+  @Test
+  void money_keepsItsSum_whenTheDirectPathOpensAmidASplitAMergeAndARestore() {
+    settings.putAll(Map.of(Recording.SETTING, true, LowLevel.SETTING, true, Paths.PERCENT, 70));
+    add(5_000, LevelCall.RAISE_TO_THE_NEWEST_LEVEL);
+    add(7_000, PartitionCall.SPLIT);
+    add(12_000, PartitionCall.MERGE);
+    List.of(4_500, 7_000, 12_000).forEach(at -> add(at, PaymentAction.PAYMENTS));
+    add(14_000, BackupAction.BACKUP);
+    add(18_000, LossFault.LOSE_ALL);
+
+    reach(
+        3,
+        false,
+        "raise: map has reached the newest level",
+        Packets.DIRECT + "message",
+        Packets.DIRECT + "DUE");
   }
 
   private void reach(int nodes, boolean refusals, String... counters) {

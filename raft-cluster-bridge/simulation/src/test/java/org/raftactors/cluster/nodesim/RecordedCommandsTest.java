@@ -23,6 +23,7 @@ import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 
 /** Commands that fail, are slow or run away at a recording leader. */
 class RecordedCommandsTest {
@@ -165,6 +166,7 @@ class RecordedCommandsTest {
 
   /** Sends each key a message of 20 ms, and returns how many have run for each entry. */
   private Map<List<Object>, Integer> sendSlowMessages(String failingKey) {
+    PathChoice.get(node.machine.process().system()).set(() -> false);
     Map<List<Object>, Integer> runs = new HashMap<>();
     node.code =
         (context, key, verb, state) -> {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.state.Paths;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.Monitor;
 
@@ -21,7 +22,9 @@ class SweepScenariosTest {
                 "raft-actors.background-work.forget-pairs-after",
                 quiet,
                 "raft-actors.sleep.after",
-                "2s"));
+                "2s",
+                Paths.PERCENT,
+                0));
     node.code =
         (context, key, verb, state) -> {
           for (int item = 0; verb.equals("order") && item < 20; item++) {

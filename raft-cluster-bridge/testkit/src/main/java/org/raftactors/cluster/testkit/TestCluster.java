@@ -47,6 +47,9 @@ import org.raftactors.testkit.internal.ports.PortReservation;
  * }
  * }</pre>
  *
+ * <p>Half of the messages between keys wait in the log although their partition could apply them at
+ * once, so that no test relies on an atomicity that a split takes away.
+ *
  * <p>Methods that wait throw an {@link AssertionError} after the {@linkplain
  * TestClusterBuilder#timeout time-out}. Its message holds each node's problems and the cluster's
  * own explanation. An unknown node causes an {@link IllegalArgumentException}. A node in the wrong

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import scala.jdk.javaapi.FutureConverters;
 
 /** One node of a test cluster, across its runs. */
@@ -120,6 +122,7 @@ final class TestNode {
       Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
+    PathChoice.get(created).set(() -> ThreadLocalRandom.current().nextBoolean());
     RaftApplication<?, ?, ?> application = applications.apply(created);
     List<? extends NamedApplication<?, ?, ?>> others = named.apply(created);
     RaftNode node = RaftNode.get(created);

@@ -57,6 +57,11 @@ public interface BatchContext extends ApplyContext {
     return true;
   }
 
+  /** Tells whether the command is a message that has never been a letter. */
+  default boolean isDirect() {
+    return false;
+  }
+
   /** Returns the earliest time for which a bare command may schedule. Only simulations have one. */
   default OptionalLong earliestSchedule() {
     return OptionalLong.empty();

@@ -110,17 +110,20 @@ public final class CommandCheck {
   }
 
   /** Tells whether each message has the key that it was sent to, if the codecs name keys. */
-  @SuppressWarnings("unchecked") // by the same codecs
   public boolean fitsTargets(Body body, List<Object> commands) {
     Packet packet = body.packet();
-    try {
-      for (int i = 0; packet != null && i < commands.size(); i++) {
-        String to = packet.letters().get(i).to();
-        if (!((Codecs<Object, ?, ?>) codecs).keyOfCommand(commands.get(i)).orElse(to).equals(to)) {
-          return false;
-        }
+    for (int i = 0; packet != null && i < commands.size(); i++) {
+      if (!fitsTarget(packet.letters().get(i).to(), commands.get(i))) {
+        return false;
       }
-      return true;
+    }
+    return true;
+  }
+
+  @SuppressWarnings("unchecked") // by the same codecs
+  public boolean fitsTarget(String to, Object command) {
+    try {
+      return ((Codecs<Object, ?, ?>) codecs).keyOfCommand(command).orElse(to).equals(to);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       log.error("{} refuses a message, whose key cannot be found", label, LogText.redact(e));

@@ -185,6 +185,22 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     return answer;
   }
 
+  /** Writes the changes of a record's direct messages, after those of its commands. */
+  public static void redoDirect(
+      Recorder recorder, Post post, EntryContext at, @Nullable Packet packet, Verdict.Done done) {
+    if (packet != null) {
+      post.apply(at, packet, done.direct());
+    }
+    int place = done.runs().size();
+    for (Verdict.Direct each : done.direct()) {
+      ApplyContext context = at.of(each.message(), place++);
+      recorder.redo(context, each.run().changes());
+      if (each.wasLetter()) {
+        post.apply(context, new Packet(Packet.Kind.DELIVER, List.of(each.message().mark())));
+      }
+    }
+  }
+
   /** Writes the changes of a record to the rows. */
   private record Redo(Recorder recorder, Post post, EntryContext at, @Nullable IdGrowth growth)
       implements RecordedStep.Rows {
@@ -198,7 +214,9 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       for (int i = 0; i < body.commands().size(); i++) {
         recorder.redo(at.of(body, i), done.runs().get(i).changes());
       }
-      if (body.packet() != null) {
+      if (!done.direct().isEmpty()) {
+        redoDirect(recorder, post, at, body.packet(), done);
+      } else if (body.packet() != null) {
         post.apply(at, body.packet());
       }
     }

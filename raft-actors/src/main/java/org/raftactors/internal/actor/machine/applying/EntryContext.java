@@ -13,6 +13,7 @@ import org.raftactors.internal.commands.apply.WriteDigest;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.membership.Fence;
 import org.raftactors.internal.core.once.Body;
+import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.support.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */
@@ -164,13 +165,34 @@ public final class EntryContext implements BatchContext {
 
   /** The context of one command of an exactly-once entry. */
   public ApplyContext of(Body body, int place) {
-    long seed = place == 0 ? seed() : mix(seed() ^ place);
-    return of(body, place, () -> new Random(seed));
+    return of(body, place, randomnessAt(place));
   }
 
   /** The same with other random numbers, for a command that no replica runs again. */
   public ApplyContext of(Body body, int place, Supplier<RandomGenerator> randomness) {
-    return new ExactlyOnceContext(entry, generation, owned, body, place, randomness, this);
+    String type = body.commands().get(place).type();
+    Letter letter = body.packet() == null ? null : body.packet().letters().get(place);
+    int count = body.commands().size();
+    return new ExactlyOnceContext(
+        entry, generation, owned, type, letter, place, count, randomness, this);
+  }
+
+  /**
+   * The context of a direct message. Nobody knows yet whether another follows, so it is the last.
+   */
+  public BatchContext of(Letter message, int place, Supplier<RandomGenerator> randomness) {
+    return new ExactlyOnceContext(
+        entry, generation, owned, "", message, place, place + 1, randomness, this);
+  }
+
+  /** The same with numbers that follow from its place. */
+  public BatchContext of(Letter message, int place) {
+    return of(message, place, randomnessAt(place));
+  }
+
+  private Supplier<RandomGenerator> randomnessAt(int place) {
+    long seed = place == 0 ? seed() : mix(seed() ^ place);
+    return () -> new Random(seed);
   }
 
   private long seed() {

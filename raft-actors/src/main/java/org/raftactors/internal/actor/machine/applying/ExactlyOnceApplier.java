@@ -27,6 +27,7 @@ import org.raftactors.internal.core.once.Command;
 import org.raftactors.internal.core.once.ExactlyOnceEntry;
 import org.raftactors.internal.core.once.NotOwned;
 import org.raftactors.internal.core.once.ResultMemory;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.memory.TableBudget;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
@@ -63,6 +64,7 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   public final ValueCheck values;
   public final Codecs<C, ?, R> codecs;
   public final DeliveryPace pace;
+  public final PathChoice paths;
   public final RandomGenerator secureRandom;
   private final IdGrowth idGrowth;
   private final Tracing tracing;
@@ -70,6 +72,10 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   private final TableBudget.Share rows;
   private final boolean records;
   private ExactlyOnceState state;
+
+  /** The monotonic time from which a round may let pairs catch up. */
+  public long catchUpAt = Long.MIN_VALUE;
+
   private Traces traces = Traces.NONE;
   private boolean changed = true;
 
@@ -95,6 +101,7 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
     this.check = new CommandCheck(start.blueprint(), repeated, system);
     this.values = ValueCheck.of(system);
     this.pace = DeliveryPace.ID.apply(system);
+    this.paths = PathChoice.get(system);
     this.codecs = start.blueprint().codecs();
     this.state = start.hosted();
     this.records = start.records();
@@ -109,8 +116,8 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
   }
 
   /** Begins the span of a command, as {@link Tracing#apply} does. */
-  public Tracing.Span span(Traces ofRequest, int place, C command, boolean isDeferred) {
-    return tracing.apply(ofRequest.at(place), command, partition, isDeferred);
+  public Tracing.Span span(@Nullable Trace parent, C command, boolean isDeferred) {
+    return tracing.apply(parent, command, partition, isDeferred);
   }
 
   /** Traces the bare commands of the next entry. Only its leader has a waiter, and so a span. */
@@ -211,7 +218,7 @@ public final class ExactlyOnceApplier<C, R> extends EntryApplier<C, R, Undecodab
               + " --finish-switch' has succeeded",
           label);
     }
-    Tracing.Span span = span(traces, context.placeInEntry(), command, false);
+    Tracing.Span span = span(traces.at(context.placeInEntry()), command, false);
     R result;
     try {
       result = calls.apply(machine, context, entry, command);

@@ -9,7 +9,6 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.internal.core.log.LogEntry;
-import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 
 /**
@@ -18,7 +17,8 @@ import org.raftactors.internal.core.post.Letter;
  * @param entry the entry
  * @param generation in force there
  * @param owned tells the keys of the partition there
- * @param body its commands
+ * @param type the name of the command's type, or the empty text
+ * @param letter names both keys if the command is a message
  * @param placeInEntry of the command, from 0
  * @param randomness gives the generator for each call of {@link #random}
  * @param ofEntry gathers what the commands of the entry have written
@@ -27,8 +27,10 @@ record ExactlyOnceContext(
     LogEntry entry,
     long generation,
     Predicate<String> owned,
-    Body body,
+    String type,
+    @Nullable Letter letter,
     int placeInEntry,
+    int commandsInEntry,
     Supplier<RandomGenerator> randomness,
     EntryContext ofEntry)
     implements BatchContext {
@@ -66,21 +68,22 @@ record ExactlyOnceContext(
 
   @Override
   public Optional<String> typeName() {
-    return Optional.of(body.commands().get(placeInEntry).type()).filter(name -> !name.isEmpty());
+    return Optional.of(type).filter(name -> !name.isEmpty());
   }
 
   @Override
   public Optional<String> sender() {
-    return letter().map(Letter::from);
+    return Optional.ofNullable(letter).map(Letter::from);
   }
 
   @Override
   public Optional<String> target() {
-    return letter().map(Letter::to);
+    return Optional.ofNullable(letter).map(Letter::to);
   }
 
-  private Optional<Letter> letter() {
-    return Optional.ofNullable(body.packet()).map(packet -> packet.letters().get(placeInEntry));
+  @Override
+  public boolean isDirect() {
+    return letter != null && letter.number() == 0;
   }
 
   @Override
@@ -101,10 +104,5 @@ record ExactlyOnceContext(
   @Override
   public OptionalLong evaluatedAfter() {
     return ofEntry.evaluatedAfter();
-  }
-
-  @Override
-  public int commandsInEntry() {
-    return body.commands().size();
   }
 }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -22,6 +23,7 @@ import org.raftactors.internal.actor.machine.applying.DeliveryPace;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
 import org.raftactors.internal.actor.machine.applying.ExactlyOnceApplier;
 import org.raftactors.internal.commands.post.Declined;
+import org.raftactors.internal.commands.post.DirectPath;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
@@ -46,6 +48,7 @@ import org.raftactors.internal.core.once.StoredIds;
 import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
+import org.raftactors.internal.core.post.Trace;
 import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.PayloadLimit;
@@ -74,6 +77,8 @@ public final class Evaluation<C, R> {
 
   private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+  private static final long NANOS_BETWEEN_CATCH_UPS = TimeUnit.SECONDS.toNanos(1);
+
   /** A step of forgetting has no command, but this verdict cannot be encoded without a run. */
   private static final Verdict CHECKED_STEP =
       new Verdict.Done(List.of(new Verdict.Run(null, new byte[0])));
@@ -91,6 +96,9 @@ public final class Evaluation<C, R> {
   private final int quietSeconds;
   private final Set<List<String>> namedPairs = new HashSet<>();
 
+  /** Null if all messages of the round become letters. */
+  private final @Nullable DirectPath direct;
+
   /** Whether the round has a step of forgetting, which can change which letters fit. */
   private boolean forgets;
 
@@ -106,12 +114,29 @@ public final class Evaluation<C, R> {
       return read.entry().body();
     }
 
+    /** Returns the most bytes of its results and changes, without marks and traces. */
+    long room() {
+      return Math.min(Changes.MAX_BYTES, roomInEntry());
+    }
+
+    Changes newChanges() {
+      return new Changes(roomInEntry() >= Changes.MAX_BYTES + Changes.ROOM_FOR_MARKS);
+    }
+
+    private long roomInEntry() {
+      return PayloadLimit.MAX_BYTES - Recorded.size(Verdict.Empty.PASSED, bytes);
+    }
+
     boolean fits(Verdict verdict) {
       return Recorded.size(verdict, bytes) <= PayloadLimit.MAX_BYTES;
     }
   }
 
-  /** Begins a round, before which the host has applied no entry for {@code quietMillis}. */
+  /**
+   * Begins a round, before which the host has applied no entry for {@code quietMillis}.
+   *
+   * @param mayBeDirect whether all replicas can read direct messages
+   */
   public Evaluation(
       Round round,
       ReplicaClock clock,
@@ -120,7 +145,8 @@ public final class Evaluation<C, R> {
       ExactlyOnceApplier<C, R> applier,
       CommandCalls<C, R> calls,
       Recorder recorder,
-      Post post) {
+      Post post,
+      boolean mayBeDirect) {
     this.round = round;
     this.clock = clock;
     this.context = context;
@@ -129,6 +155,11 @@ public final class Evaluation<C, R> {
     this.recorder = recorder;
     this.post = post;
     this.draft = recorder.draft(applier.values);
+    // While the time may leap, a target that reads it would get its sender refused.
+    this.direct =
+        mayBeDirect && recorder.records() && !round.timeMayLeap()
+            ? new DirectPath(post, draft, namedPairs, clock.nanos() >= applier.catchUpAt)
+            : null;
     this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
     this.ids = forecast.storedIds(draft.ids(), applier.state().log());
     boolean agesIds =
@@ -173,6 +204,9 @@ public final class Evaluation<C, R> {
         && !(forgets && mayDependOnMarks(request(records.size())))
         && clock.nanos() - began < mostNanos);
     memory.end();
+    if (direct != null && direct.hasTriedToCatchUp()) {
+      applier.catchUpAt = clock.nanos() + NANOS_BETWEEN_CATCH_UPS;
+    }
     return records;
   }
 
@@ -202,7 +236,10 @@ public final class Evaluation<C, R> {
     draft.beginEntry();
     boolean tableAdmits = forecast.isSure(request.read);
     boolean postAdmits = isSure(request.body().packet());
-    if (tableAdmits && isCheckedStep(request)) {
+    List<Verdict.Direct> ofPacket = runPacket(request, tableAdmits);
+    if (!ofPacket.isEmpty()) {
+      return record(request, new Verdict.Done(List.of(), ofPacket), Recorded.NO_ID);
+    } else if (tableAdmits && isCheckedStep(request)) {
       return record(request, CHECKED_STEP, Recorded.NO_ID);
     } else if (!Recorded.isNeededFor(request.read.entry())) {
       boolean expiresIds = request.place == 0 && (ids.dropped() != 0 || quietSeconds > 0);
@@ -213,6 +250,73 @@ public final class Evaluation<C, R> {
     return StoredIds.covers(request.read.entry())
         ? evaluateWithId(request)
         : record(request, runCommands(request), Recorded.NO_ID);
+  }
+
+  /** Shows a packet without commands to the direct path, which may run what it would send. */
+  private List<Verdict.Direct> runPacket(Request request, boolean tableAdmits) {
+    Packet packet = request.body().packet();
+    if (direct == null || packet == null || !request.body().commands().isEmpty()) {
+      return List.of();
+    }
+    boolean isSure = tableAdmits && request.read.entry() instanceof ExactlyOnceEntry.Plain;
+    return runDirect(
+        request, List.of(), request.newChanges(), isSure ? request.room() : 0, clock.nanos());
+  }
+
+  private List<Verdict.Direct> runDirect(
+      Request request, List<Verdict.Run> runs, Changes changes, long room, long began) {
+    if (direct == null) {
+      return List.of();
+    }
+    changes.expectDirect(false);
+    return direct.run(
+        context, request.body().packet(), runs, room, new Messages(request, changes, began));
+  }
+
+  /** Runs the direct messages of one entry, for as long as a delivery may take. */
+  private final class Messages implements DirectPath.Runner {
+    private final Request request;
+    private final Changes changes;
+    private final long began;
+
+    Messages(Request request, Changes changes, long began) {
+      this.request = request;
+      this.changes = changes;
+      this.began = began;
+    }
+
+    @Override
+    public boolean takes(Letter message) {
+      return aborted == null
+          && clock.nanos() - began < DeliveryPace.LONGEST_NANOS
+          && !applier.check.hold().rejects(message.to(), null)
+          && applier.paths.isDirect();
+    }
+
+    /**
+     * Reports no failure, because the delivery of the letter will meet it again. The message keeps
+     * the bounds of a caller's command, so that it waits as a letter while too many others wait.
+     */
+    @Override
+    @SuppressWarnings("unchecked") // by the application's codec
+    public Verdict.@Nullable Run run(Letter message, int place) {
+      try {
+        C command = (C) applier.check.decode(Command.of(message.body()), "a key");
+        if (command == null || !applier.check.fitsTarget(message.to(), command)) {
+          return null;
+        }
+        ApplyContext at = context.of(message, place, () -> applier.secureRandom);
+        return traced(
+            applier.span(message.trace(), command, true),
+            changes,
+            () -> resultOf(request, message.to(), at, command, true, changes));
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
+        ApplicationFailures.rethrowIfOfStorage(e);
+        var unused = changes.endCommand();
+        return null;
+      }
+    }
   }
 
   /** A step of forgetting needs no record, but a record spares the replicas their reads. */
@@ -306,9 +410,9 @@ public final class Evaluation<C, R> {
       return divide(divisible, applier.pace.limit(divisible));
     }
     List<Verdict.Run> runs = new ArrayList<>(count);
-    long roomInEntry = PayloadLimit.MAX_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes);
-    Changes changes = new Changes(roomInEntry >= Changes.MAX_BYTES + Changes.ROOM_FOR_MARKS);
-    long room = Math.min(Changes.MAX_BYTES, roomInEntry);
+    Changes changes = request.newChanges();
+    changes.expectDirect(direct != null && request.body().packet() == null);
+    long room = request.room();
     try {
       while (runs.size() < count) {
         if (divisible != null
@@ -324,7 +428,6 @@ public final class Evaluation<C, R> {
         }
         runs.add(run);
       }
-      return new Verdict.Done(runs);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       ApplicationFailures.rethrowIfOfStorage(e);
@@ -337,6 +440,7 @@ public final class Evaluation<C, R> {
           ? divide(divisible, (int) fitting)
           : failure(request, runs.size(), cause);
     }
+    return new Verdict.Done(runs, runDirect(request, runs, changes, room, began));
   }
 
   private Verdict divide(Packet delivery, int fitting) {
@@ -348,15 +452,37 @@ public final class Evaluation<C, R> {
     running = null;
     C command = command(request, place);
     running = command;
-    Tracing.Span span =
-        applier.span(
-            WaitingCommand.tracesOf(round.waiters().get(request.place)),
-            place,
-            command,
-            request.body().packet() != null);
+    Body body = request.body();
+    Packet delivery = body.packet();
+    String key =
+        delivery != null
+            ? delivery.letters().get(place).to()
+            : applier
+                .keyOf(command)
+                .filter(it -> it.length() <= Suspension.LONGEST_KEY)
+                .orElse(null);
+    boolean hasCaller =
+        delivery == null && !(request.read.entry() instanceof ExactlyOnceEntry.Fire);
+    ApplyContext at =
+        recorder.records()
+            ? context.of(body, place, () -> applier.secureRandom)
+            : context.of(body, place);
+    Trace parent = WaitingCommand.tracesOf(round.waiters().get(request.place)).at(place);
+    return traced(
+        applier.span(parent, command, delivery != null),
+        changes,
+        () -> {
+          if (isHeld(request, place, command)) {
+            throw new Declined(RejectCause.MESSAGES_DIFFER);
+          }
+          return resultOf(request, key, at, command, hasCaller, changes);
+        });
+  }
+
+  private Verdict.Run traced(Tracing.Span span, Changes changes, Supplier<byte @Nullable []> run) {
     byte[] result;
     try {
-      result = resultOf(request, place, command, changes);
+      result = run.get();
     } catch (Throwable e) {
       span.end(e);
       throw e;
@@ -366,25 +492,24 @@ public final class Evaluation<C, R> {
     return new Verdict.Run(result, changes.endCommand(passesOn ? span.trace() : null));
   }
 
-  private byte @Nullable [] resultOf(Request request, int place, C command, Changes changes) {
-    Body body = request.body();
-    boolean hasCaller =
-        body.packet() == null && !(request.read.entry() instanceof ExactlyOnceEntry.Fire);
-    if (isHeld(request, place, command)) {
-      throw new Declined(RejectCause.MESSAGES_DIFFER);
-    }
+  private byte @Nullable [] resultOf(
+      Request request,
+      @Nullable String key,
+      ApplyContext of,
+      C command,
+      boolean hasCaller,
+      Changes changes) {
+
     R result =
         calls.call(
-            (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
-            recorder.records()
-                ? context.of(body, place, () -> applier.secureRandom)
-                : context.of(body, place),
+            (at, same) -> runWatched(begin(key, same), at, same, hasCaller, changes),
+            of,
             request.entry,
             command);
     byte[] encoded = null;
     if (result != null && recorder.records()) {
       encoded = encodeChecked(result, request.entry);
-    } else if (result != null || hasCaller) {
+    } else if (result != null || (hasCaller && of.sender().isEmpty())) {
       encoded = applier.encode(result, 0, request.entry);
     }
     return encoded;
@@ -424,15 +549,7 @@ public final class Evaluation<C, R> {
   }
 
   /** Throws if the command's key is suspended. */
-  private RunningCommand begin(Body body, int place, C command) {
-    Packet delivery = body.packet();
-    String key =
-        delivery != null
-            ? delivery.letters().get(place).to()
-            : applier
-                .keyOf(command)
-                .filter(it -> it.length() <= Suspension.LONGEST_KEY)
-                .orElse(null);
+  private RunningCommand begin(@Nullable String key, C command) {
     Suspension known = key == null ? null : recorder.suspensionOf(key);
     if (known != null && known.rejectsCommands()) {
       throw new Declined(RejectCause.KEY_SUSPENDED);

@@ -344,7 +344,15 @@ public final class StateMachineHost<C, Q, R> {
     post.watchCallers(duties.post::sentByCaller);
     var evaluation =
         new Evaluation<>(
-            round, clock, quietMillis, contextAt(first), hosted, calls, recorder, post);
+            round,
+            clock,
+            quietMillis,
+            contextAt(first),
+            hosted,
+            calls,
+            recorder,
+            post,
+            tenancy.mayWriteNewestFormats(blueprint.node()));
     List<Payload> records = evaluation.run(produced, evaluatedAt, duties.post.callers::mayRun);
     evaluatedAt = clock.nanos();
     Optional.ofNullable(evaluation.returned()).ifPresent(duties.post::commandReturned);

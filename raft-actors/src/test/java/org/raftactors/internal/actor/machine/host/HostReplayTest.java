@@ -237,6 +237,11 @@ class HostReplayTest {
 
   private static final class NothingScheduled implements Post.Schedule {
     @Override
+    public List<Post.Due> dueOf(String key, long now, long weight) {
+      return List.of();
+    }
+
+    @Override
     public Post.@Nullable Overdue overdue() {
       return null;
     }

@@ -175,7 +175,8 @@ final class RecordingReplica implements Recorder {
             applier,
             calls,
             this,
-            post)
+            post,
+            false)
         .run(BatchBudget.withoutNode(), evaluatedAt, place -> true);
   }
 

@@ -75,7 +75,7 @@ class TracedRequestsTest {
     assertThat(HexFormat.of().formatHex(traced))
         .startsWith("7f19" + "0000000000000001" + "0000000000000002" + "0000000000000003" + "0100");
     assertThat(Changes.traceOf(traced)).isEqualTo(TRACE);
-    assertThat(Changes.withoutCalls(traced)).isEqualTo(sending(new Changes(true), null));
+    assertThat(Changes.forStreams(traced)).isEqualTo(sending(new Changes(true), null));
   }
 
   @Test

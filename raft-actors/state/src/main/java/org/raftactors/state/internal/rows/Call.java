@@ -221,9 +221,14 @@ final class Call implements DiskState {
     note(kind, key, first, second, new byte[0]);
   }
 
-  /** Tells whether the record of a draft takes the mark of the next message. */
-  boolean notesMark() {
-    return changes != null && changes.takesMark();
+  /** Tells whether the record of a draft takes the mark of the next message, and may need it. */
+  boolean notesMark(String to) {
+    return changes != null && changes.takesMark() && !expectsDirect(to);
+  }
+
+  /** Tells whether the direct path will decide if a message of a draft becomes a letter. */
+  boolean expectsDirect(String to) {
+    return changes != null && changes.expectsDirect() && owned.test(to);
   }
 
   /** The same for a message, with the mark of its pair if {@link #notesMark}. */

@@ -138,6 +138,11 @@ record LetterRows(Call call) {
         });
   }
 
+  /** A pair whose messages were all direct has no mark. */
+  boolean mayHaveSent(Letter pair) {
+    return get(Section.SENT, pair) != null || hasAny(Section.ROWS, pair.from());
+  }
+
   void delete(Section section, Letter letter) {
     call.writes().delete(address(section, letter));
   }

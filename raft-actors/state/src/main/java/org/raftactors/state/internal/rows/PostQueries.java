@@ -112,6 +112,23 @@ final class PostQueries {
     return next[0];
   }
 
+  /**
+   * Returns the letters that follow a target's mark, or null if none does or they are too heavy.
+   */
+  static @Nullable List<Letter> after(LetterRows rows, Letter mark, long weight) {
+    List<Letter> letters = new ArrayList<>(0);
+    long room = weight;
+    for (Letter next = rows.mark(SENT, mark).unsent(); !next.follows(mark); ) {
+      next = room > 0 ? rows.get(WAITING, next.before()) : null;
+      if (next == null) {
+        return null;
+      }
+      room -= next.weight();
+      letters.add(next);
+    }
+    return letters.reversed();
+  }
+
   static List<Stall> stalls(LetterRows rows, @Nullable Letter after, int limit, long weight) {
     Filling page = new Filling(limit, weight);
     rows.visit(

@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +31,7 @@ import org.raftactors.internal.commands.calls.CallOutcome;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
+import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Trace;
@@ -314,7 +317,7 @@ final class RowsPost implements Post {
   void send(Call call, ApplyContext context, String from, String to, byte[] body, boolean bounded) {
     LetterRows rows = new LetterRows(call);
     Letter none = Letter.none(from, to);
-    boolean needsMark = !call.isOnDraft() || call.notesMark() || counter(rows).mayHaveStalls();
+    boolean needsMark = !call.isOnDraft() || call.notesMark(to) || counter(rows).mayHaveStalls();
     sendAfter(rows, context, needsMark ? rows.mark(SENT, none) : none, body, bounded, null);
   }
 
@@ -350,9 +353,9 @@ final class RowsPost implements Post {
             : count(rows).hasRoomFor(item, heldBack, false, 1))) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
-      byte[] mark = call.notesMark() ? LetterRows.recorded(last) : new byte[0];
+      byte[] mark = call.notesMark(last.to()) ? LetterRows.recorded(last) : new byte[0];
       call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
-      if (bounded && !heldBack) {
+      if (bounded && !heldBack && !call.expectsDirect(last.to())) {
         sentByCaller.accept(letter);
       }
       return;
@@ -370,7 +373,11 @@ final class RowsPost implements Post {
     }
     stored.noteAddition();
     dueWeight += letter.weight();
-    if (context.sender().isPresent() && dueWeight <= HEAVIEST_FORWARDED) {
+    // If a direct message of a caller counted, an ordinary request and reply could look like a
+    // cycle.
+    boolean followsCaller =
+        context instanceof BatchContext own && own.isDirect() && !own.sender().equals(own.target());
+    if (context.sender().isPresent() && !followsCaller && dueWeight <= HEAVIEST_FORWARDED) {
       forwarded.add(letter.mark());
     }
     if (dueWeight > HEAVIEST_DUE.get()) {
@@ -383,6 +390,13 @@ final class RowsPost implements Post {
   @Override
   public void withoutCaller(long index) {
     withoutCaller = index;
+  }
+
+  @Override
+  public void missedDirectPath(Letter ofCaller) {
+    if (!counter().mayHaveStalls() || !reads.read(call -> isStalled(call, ofCaller))) {
+      sentByCaller.accept(ofCaller);
+    }
   }
 
   @Override
@@ -474,6 +488,9 @@ final class RowsPost implements Post {
     } else if (command.kind() == Packet.Kind.HOLD_FORGOTTEN) {
       return reads.read(
           call -> letters.stream().allMatch(each -> forgetting.mayHaveSent(call, each)));
+    } else if (command.kind() == Packet.Kind.HOLD_DIRECT) {
+      return reads.read(
+          call -> letters.stream().allMatch(each -> new LetterRows(call).mayHaveSent(each)));
     } else if (command.kind() == Packet.Kind.HOLD) {
       return reads.read(
           call -> letters.stream().allMatch(each -> new LetterRows(call).get(SENT, each) != null));
@@ -522,7 +539,7 @@ final class RowsPost implements Post {
               case STALL -> stall(rows, letter);
               case DUE -> sendDue(call, context, letter.from(), command.letters().size());
               case OUTCOME -> takeOutcome(rows, context, letter);
-              case HOLD, HOLD_FORGOTTEN -> hold(rows, letter);
+              case HOLD, HOLD_FORGOTTEN, HOLD_DIRECT -> hold(rows, letter);
               case SUSPEND -> {
                 suspended.change(rows, letter, millis);
                 calls.keyChanged(letter.from());
@@ -531,6 +548,57 @@ final class RowsPost implements Post {
             }
           }
           return command;
+        });
+  }
+
+  @Override
+  public void apply(ApplyContext context, Packet command, List<Verdict.Direct> direct) {
+    writes.write(
+        context,
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          boolean isDue = command.kind() == Packet.Kind.DUE;
+          Set<String> served = new HashSet<>();
+          for (Verdict.Direct each : direct) {
+            if (!each.wasLetter()) {
+              String key = each.message().to();
+              String kind = end(call, key, Text.encode(each.name()));
+              served.add(key);
+              if (kind != null && !isDue) {
+                calls.outcomes.accepted(kind);
+              }
+            }
+          }
+          for (Letter letter : command.letters()) {
+            if (!isDue) {
+              takeOutcome(rows, context, letter);
+            } else if (!served.contains(letter.from())) {
+              sendDue(call, context, letter.from(), command.letters().size());
+            }
+          }
+          return command;
+        });
+  }
+
+  /** Deletes a scheduled command, and the call of that name. Returns its kind, if it existed. */
+  private @Nullable String end(Call call, String key, byte[] name) {
+    if (mayHaveSchedules(call)) {
+      new ScheduledRows(call, key).set(name, new byte[0]);
+    }
+    return calls.end(call, key, name);
+  }
+
+  @Override
+  public @Nullable List<Letter> undelivered(Letter pair, long weight) {
+    if (!counter().sums.used && ofEntry.isEmpty()) {
+      return List.of();
+    }
+    return reads.<@Nullable List<Letter>>read(
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          return isStalled(call, pair)
+              ? null
+              : PostQueries.after(rows, forgetting.received(rows, pair), weight);
         });
   }
 

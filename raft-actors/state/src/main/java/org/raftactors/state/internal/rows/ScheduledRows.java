@@ -2,10 +2,13 @@ package org.raftactors.state.internal.rows;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.state.internal.storage.Reader;
 
@@ -89,6 +92,25 @@ record ScheduledRows(Call call, String key) {
         call.writes().delete(rows.key());
       }
     }
+  }
+
+  /** Reads the first due command, and those after it that fit into a weight with it. */
+  List<Post.Due> due(long now, long weight) {
+    List<Post.Due> due = new ArrayList<>(1);
+    byte[] start = address(Section.SCHEDULED, new byte[0]);
+    long room = weight;
+    try (Reader.Cursor rows = call.reader.cursor(start, Layout.afterKey(start), false)) {
+      while (rows.next() && timeOf(rows.key()) <= now) {
+        byte[] command = rows.value();
+        room -= weightOf(command);
+        if (room < 0 && !due.isEmpty()) {
+          break;
+        }
+        byte[] name = nameOf(rows.key());
+        due.add(new Post.Due(Text.decode(name, 0, name.length), command));
+      }
+    }
+    return due;
   }
 
   private byte[] address(Section section, byte[] name) {

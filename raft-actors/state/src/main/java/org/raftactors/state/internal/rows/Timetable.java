@@ -118,6 +118,11 @@ final class Timetable implements Post.Schedule {
   }
 
   @Override
+  public List<Post.Due> dueOf(String key, long now, long weight) {
+    return reads.read(call -> call.access.get(() -> new ScheduledRows(call, key).due(now, weight)));
+  }
+
+  @Override
   public Post.@Nullable Overdue overdue() {
     return overdue;
   }

@@ -102,7 +102,11 @@ final class HistoryJson {
   private static String summary(KeyEvent event) {
     String source =
         switch (event.source()) {
-          case MESSAGE -> "message " + event.number() + " from " + LogText.key(event.from());
+          case MESSAGE ->
+              "message "
+                  + (event.number() == 0 ? "" : event.number() + " ")
+                  + "from "
+                  + LogText.key(event.from());
           case CALL -> "call " + LogText.key(event.from());
           case OTHER_KEY -> "command of another key";
           default -> Reports.word(event.source());

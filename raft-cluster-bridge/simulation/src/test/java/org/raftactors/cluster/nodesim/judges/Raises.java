@@ -39,6 +39,8 @@ public final class Raises {
   static void checkStep(World world, ClusterMap before, ClusterMap map) {
     if (map.level() < before.level()) {
       world.fail(JUDGE, "the level falls from %s to %s".formatted(before.level(), map.level()));
+    } else if (before.level() == FormatLevel.BASE && map.level() == FormatLevel.NEWEST) {
+      world.count("raise: map has reached the newest level");
     } else if (isLow(before)) {
       boolean wasLowThroughout = isLow(map) || map.version() == before.version() + 1;
       if (wasLowThroughout && !whatMustWait(before).equals(whatMustWait(map))) {

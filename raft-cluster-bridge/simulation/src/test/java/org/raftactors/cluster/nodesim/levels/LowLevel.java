@@ -40,7 +40,9 @@ public final class LowLevel {
     return isDrawn && !HeavySchedules.has(schedule) ? of(schedule) : schedule;
   }
 
-  /** Changes any schedule, and adds the faults of the raise. */
+  /**
+   * Changes any schedule, and adds the faults of the raise, and mostly a raise to the newest level.
+   */
   public static Schedule of(Schedule schedule) {
     RandomGenerator random = new Randoms(schedule.seed()).of("faults of the raise");
     List<Step> steps = new ArrayList<>(schedule.steps());
@@ -50,6 +52,11 @@ public final class LowLevel {
       Duration lasts = Duration.ofMillis(Randoms.skewed(random, 50, Schedule.STORM.toMillis()));
       int calms = random.nextInt(4) == 0 ? 1 : 0;
       steps.add(new Step(steps.size(), 0, Duration.ZERO, fault, Trigger.NONE, lasts, calms));
+    }
+    for (int round = random.nextInt(schedule.rounds() + 1); round < schedule.rounds(); round++) {
+      Duration at = Duration.ofMillis(random.nextLong(Schedule.STORM.toMillis()));
+      LevelCall raise = LevelCall.RAISE_TO_THE_NEWEST_LEVEL;
+      steps.add(new Step(steps.size(), round, at, raise, Trigger.NONE, Duration.ZERO, 0));
     }
     return new Schedule(schedule.seed(), schedule.shape(), schedule.rounds(), List.copyOf(steps))
         .with(Map.of(SETTING, true));

@@ -6,7 +6,9 @@
  * a backup whose header names a lower level. The judge {@code Raises} watches all runs. The
  * counters that begin with {@code raise} show which situations the runs have reached.
  *
- * <p>All nodes run this release, so no run has a node that refuses beside an earlier release. The
- * logs and snapshots have today's formats, whatever level the map names.
+ * <p>In most of these runs, an operator later raises the level to the newest ({@code LevelCall}).
+ *
+ * <p>All nodes run this release, so no run has a node that refuses beside an earlier release. Up to
+ * the base level, the logs and snapshots have the formats of that level.
  */
 package org.raftactors.cluster.nodesim.levels;

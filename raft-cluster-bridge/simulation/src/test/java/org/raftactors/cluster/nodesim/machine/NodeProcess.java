@@ -37,6 +37,7 @@ import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.state.DiskLedgers;
+import org.raftactors.cluster.nodesim.state.Paths;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
 import org.raftactors.internal.actor.machine.ReplicaEnvironment;
 import org.raftactors.internal.network.link.LinkFactory;
@@ -142,6 +143,7 @@ public final class NodeProcess implements Caller {
     system = SimulatedSystems.start(process, endpoint.address().system(), config, endpoint);
     endpoint.serve(system);
     SimulatedTracer.installIfWanted(system, process.world());
+    Paths.installIfWanted(system, process);
     membership.leaveAtShutdown();
     if (NodeConfiguration.isGuest(machine.settings())) {
       if (!machine.settings().getOrDefault("raft-actors.node.form-cluster", false).equals(true)) {

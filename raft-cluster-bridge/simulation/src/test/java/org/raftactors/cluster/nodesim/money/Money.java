@@ -12,6 +12,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.internal.actor.machine.applying.BatchContext;
 
 /**
  * The one true history of the accounts of one cluster, as the state machines have booked it. It
@@ -166,6 +167,9 @@ public final class Money {
       known.add(booking);
       calls.booked(booking);
       judgeNew(machine, booking);
+      if (!booking.sender().isEmpty() && !(context instanceof BatchContext it && it.isDirect())) {
+        pair(booking.sender(), booking.account()).hadLetter();
+      }
       ids.booked(booking);
       agenda.booked(booking);
     } else if (booking.number() > known.size() || !known.get(booking.number()).equals(booking)) {

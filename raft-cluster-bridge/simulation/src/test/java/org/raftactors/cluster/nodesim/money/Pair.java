@@ -55,6 +55,7 @@ public final class Pair {
 
   private long sent;
   private long earliestMillis = Long.MAX_VALUE;
+  private boolean hasHadLetter;
   private boolean mayStall;
   private boolean isTouched;
   private long repairedAt = Long.MAX_VALUE;
@@ -99,7 +100,7 @@ public final class Pair {
   /** Judges a state at rest in a run that forgets no pairs, where the audit needs all marks. */
   void demandMarkIn(Books books) {
     if (!isShortLived(name)
-        && !arrived.isEmpty()
+        && hasHadLetter
         && !books.pairs.getOrDefault(name, new Books.Numbers()).hasLiveMark()) {
       fail("is being forgotten, although both accounts have rows");
     }
@@ -110,6 +111,11 @@ public final class Pair {
     due.add(message);
     earliestMillis = Math.min(earliestMillis, message.millis);
     mayStall |= message.order.id().endsWith(Order.REFUSED);
+  }
+
+  /** Notes that a letter has arrived. A direct message leaves no mark. */
+  void hadLetter() {
+    hasHadLetter = true;
   }
 
   void sent(Booking booking) {

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -22,8 +23,8 @@ import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.codec.StoredFormats;
 
 /**
- * Counts rare deliveries and the steps of suspensions when they first reach a disk. It judges
- * nothing.
+ * Counts direct messages, rare deliveries and the steps of suspensions when they first reach a
+ * disk. It judges nothing.
  */
 public final class Packets {
 
@@ -32,6 +33,8 @@ public final class Packets {
 
   public static final String BEGUN_AGAIN = "forgetting: pair begun again";
   public static final String LASTING_BEGUN_AGAIN = "forgetting: lasting pair begun again";
+
+  public static final String DIRECT = "recording: direct ";
 
   private record Place(String cluster, String partition, long term, long index) {}
 
@@ -70,6 +73,9 @@ public final class Packets {
   private void count(Place at, LogEntry entry) {
     boolean isNew = entry.kind() == EntryKind.HOSTED && seen.add(at);
     Packet packet = isNew ? Envelope.decode(entry.payload()).entry().body().packet() : null;
+    if (isNew) {
+      Recorded.directIn(entry).forEach(each -> countDirect(packet, each));
+    }
     if (packet == null) {
       return;
     }
@@ -82,6 +88,11 @@ public final class Packets {
     } else if (packet.kind() == Packet.Kind.DELIVER && record != null) {
       countDelivery(at, packet, record);
     }
+  }
+
+  private void countDirect(@Nullable Packet packet, Verdict.Direct direct) {
+    String kind = packet == null ? "message" : packet.kind().toString();
+    world.count(DIRECT + (direct.wasLetter() ? "letter that catches up" : kind));
   }
 
   private void countFirst(Place at, Letter letter) {

@@ -24,6 +24,8 @@ import org.raftactors.testkit.internal.actors.Randoms;
  * and the time into each booking. During storms, a build throws after up to a fifth of its
  * commands, other than those of timers.
  *
+ * <p>Most runs turn a share of the direct messages into letters ({@link Paths}).
+ *
  * <p>No entry may be void. Clients also retry orders of any age, including those from before a
  * restore or a recovery. A retry must get the first answer, unless its id has outlived its time
  * ({@code RequestIds}). In a third of these runs, ids live for only a minute, and a quarter of
@@ -44,6 +46,8 @@ public final class Recording {
   public static final String FORGET_AFTER = "raft-actors.background-work.forget-pairs-after";
 
   private static final List<String> QUIET_TIMES = List.of("400ms", "1s", "1s", "2s", "2s", "6s");
+
+  private static final List<Integer> DIRECT_PERCENTS = List.of(30, 70, 90, 100);
 
   private Recording() {}
 
@@ -82,6 +86,10 @@ public final class Recording {
     Shape shape = transfers.shape();
     Map<String, Object> settings = new TreeMap<>(shape.settings());
     settings.put(SETTING, true);
+    settings.put(
+        Paths.PERCENT,
+        DIRECT_PERCENTS.get(
+            new Randoms(schedule.seed()).of("paths").nextInt(DIRECT_PERCENTS.size())));
     settings.remove(OpenBatches.SETTING); // The ballast would fill the logs.
     RandomGenerator random = new Randoms(schedule.seed()).of("variants of recording");
     settings.put(FORGET_AFTER, QUIET_TIMES.get(random.nextInt(QUIET_TIMES.size())));

@@ -63,9 +63,10 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
       reads.forEach(
           (each, read) -> visit.expectEqual(key, visit.answer(each, read), Optional.of(value)));
     }
-    int level = visit.oneOf(List.of(1, FormatLevel.BASE));
+    int level = visit.oneOf(List.of(1, FormatLevel.BASE, FormatLevel.NEWEST));
+    int before = at.node().cluster().level();
     accepted(at, () -> at.node().cluster().raiseLevel(level));
-    visit.expectEqual("the cluster's level", at.node().cluster().level(), FormatLevel.BASE);
+    visit.expectEqual("the cluster's level", at.node().cluster().level(), Math.max(before, level));
   }
 
   private void accepted(NodeProcess at, Supplier<CompletionStage<ClusterChange>> call) {

@@ -22,6 +22,7 @@ import org.raftactors.internal.core.once.Body;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.core.post.Packet.Kind;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */
 record Pairs(NodeCarrier carrier, long heaviestQuery) {
@@ -369,10 +370,14 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   /**
    * Holds back the letters that a pair sends from now on. Gives false if the pair has no mark at
-   * its sender, and is no forgotten pair of two keys with rows.
+   * its sender, and is no pair of two keys with rows that may lack a mark.
    */
   CompletionStage<Boolean> hold(StalledPair pair) {
-    Body hold = Body.carrying(Kind.HOLD_FORGOTTEN, List.of(Letter.none(pair.from(), pair.to())));
+    boolean mayBeDirect = carrier.routes().map().level() >= FormatLevel.NEWEST;
+    Body hold =
+        Body.carrying(
+            mayBeDirect ? Kind.HOLD_DIRECT : Kind.HOLD_FORGOTTEN,
+            List.of(Letter.none(pair.from(), pair.to())));
     return carrier.outbox() != null
         ? completedStage(false)
         : hasMarkOrTargetWithRows(pair)
