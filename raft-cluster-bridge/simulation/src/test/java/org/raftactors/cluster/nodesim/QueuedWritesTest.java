@@ -36,7 +36,7 @@ class QueuedWritesTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   private final WaitingCluster cluster = new WaitingCluster(Map.of(LIFE, "1m"));
-  private final Caller caller = cluster.remote();
+  private final Caller caller = remoteWithoutLinks();
   private final String leader = "n" + cluster.leaderOf("a");
 
   private final List<Expired> lateCopies = cluster.watchLateCopies();
@@ -157,6 +157,12 @@ class QueuedWritesTest {
 
     assertThat(state()).isEqualTo("new");
     cluster.propose(caller, "a set later " + "x".repeat(padding));
+  }
+
+  private Caller remoteWithoutLinks() {
+    var links = Set.of(Network.Port.LINKS);
+    cluster.nodes.site.network().add(new Network.Fault(Set.of(CLIENT), Set.of("n1", "n2", "n3"), links, 1, 0));
+    return cluster.remote();
   }
 
   private void cutFromTheLeader() {

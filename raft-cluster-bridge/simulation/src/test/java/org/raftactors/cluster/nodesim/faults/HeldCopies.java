@@ -46,9 +46,9 @@ public final class HeldCopies {
                 : delivery);
   }
 
-  /** Holds an eighth of the messages, each for a random time. */
+  /** Holds a third of the messages, each for a random time. */
   public void holdSome() {
-    holds = () -> random.nextInt(8) == 0;
+    holds = () -> random.nextInt(3) == 0;
     isActive = true;
     releases = true;
   }
