@@ -28,9 +28,10 @@ import org.raftactors.internal.commands.post.IdLifetime;
 @Tag("long")
 class LateCopiesTest {
 
+  private static final Map<String, Object> SETTINGS = Map.of(IdLifetime.SETTING, "1m");
   private static final RequestId ID = RequestId.forCommand("old");
 
-  private final WaitingCluster cluster = new WaitingCluster(Map.of(IdLifetime.SETTING, "1m"));
+  private final WaitingCluster cluster = new WaitingCluster(SETTINGS);
   private final HeldCopies proxy = new HeldCopies(cluster.nodes.site, Duration.ofMinutes(1));
   private final int leader = cluster.leaderOf("a");
   private final Machine follower = cluster.nodes.node(leader % 3 + 1);
@@ -45,7 +46,7 @@ class LateCopiesTest {
   @ParameterizedTest
   @ValueSource(strings = {"node", "remote", "relayed"})
   void heldCopy_isRefused_afterItsIdHasExpired(String way) {
-    Caller caller = way.equals("node") ? onFollower : cluster.remote();
+    Caller caller = way.equals("node") ? onFollower : cluster.remote(SETTINGS);
     if (way.equals("relayed")) {
       cluster.nodes.site.network().add(Network.Fault.cut(Set.of("10.2.0.1"), Set.of("n" + leader)));
       cluster.nodes.pass(5);
@@ -115,7 +116,7 @@ class LateCopiesTest {
 
   @Test
   void logsThatAreAheadOfTheirClocks_refuseNoCaller() {
-    Caller remote = cluster.remote();
+    Caller remote = cluster.remote(SETTINGS);
     cluster.nodes.site.machines().forEach(each -> each.clock().jump(Duration.ofDays(1)));
     writeEverywhere(onFollower);
     cluster.nodes.pass(70);
@@ -134,7 +135,7 @@ class LateCopiesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void suspension_refusesNoLaterCall(boolean ofAllNodes) {
-    Caller remote = cluster.remote();
+    Caller remote = cluster.remote(SETTINGS);
     List<Machine> suspended = ofAllNodes ? cluster.nodes.site.machines() : List.of(follower);
     suspended.forEach(each -> each.process().process().pause());
     suspended.forEach(each -> each.clock().standStill(true));

@@ -161,7 +161,11 @@ class QueuedWritesTest {
 
   private Caller remoteWithoutLinks() {
     var links = Set.of(Network.Port.LINKS);
-    cluster.nodes.site.network().add(new Network.Fault(Set.of(CLIENT), Set.of("n1", "n2", "n3"), links, 1, 0));
+    cluster
+        .nodes
+        .site
+        .network()
+        .add(new Network.Fault(Set.of(CLIENT), Set.of("n1", "n2", "n3"), links, 1, 0));
     return cluster.remote();
   }
 

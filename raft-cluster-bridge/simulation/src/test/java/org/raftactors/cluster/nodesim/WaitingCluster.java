@@ -159,13 +159,14 @@ final class WaitingCluster implements AutoCloseable {
 
   /** Starts a client without a replica. */
   Caller remote() {
+    return remote(Map.of());
+  }
+
+  Caller remote(Map<String, Object> settings) {
     List<String> contacts = nodes.site.machines().stream().map(Machine::rosterEntry).toList();
-    var at =
-        new RemoteProcess(
-            nodes.site.network(),
-            "client",
-            "10.2.0.1",
-            Map.of("raft-actors.remote.nodes", contacts));
+    Map<String, Object> all = new TreeMap<>(settings);
+    all.put("raft-actors.remote.nodes", contacts);
+    var at = new RemoteProcess(nodes.site.network(), "client", "10.2.0.1", all);
     nodes.pass(3);
     return new Caller(at.process(), at.client(invoice(0)));
   }
