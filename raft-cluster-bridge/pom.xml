@@ -27,6 +27,10 @@
       <artifactId>raft-persistence-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
     </dependency>
@@ -70,11 +74,6 @@
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><optional>true</optional></dependency>
 
-    <dependency>
-      <groupId>org.raftactors</groupId>
-      <artifactId>raft-cluster-state</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-actors</artifactId>

@@ -25,6 +25,10 @@
       <artifactId>raft-cluster-bridge</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary.version}</artifactId>
       <exclusions>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
       <artifactId>raft-actors</artifactId>
     </dependency>
     <dependency>

@@ -479,6 +479,45 @@ public final class RejectCause {
           RejectReason.UNAVAILABLE,
           "No answer has met the condition of the waiting read before its deadline.");
 
+  /** The view does not exist yet, or is being built. */
+  public static final RejectCause VIEW_BUILDING =
+      passing(
+          "view-building",
+          RejectReason.UNAVAILABLE,
+          "The view does not exist yet, or is being built.");
+
+  /** The view has not caught up with the acknowledged writes before the deadline. */
+  public static final RejectCause VIEW_BEHIND =
+      passing(
+          "view-behind",
+          RejectReason.UNAVAILABLE,
+          "The view has not caught up with the acknowledged writes before the deadline. Check that"
+              + " a node runs it, with raft-admin views.");
+
+  /** The view was built with another function than this process has. */
+  public static final RejectCause VIEW_CHANGED =
+      passing(
+          "view-changed",
+          RejectReason.UNAVAILABLE,
+          "The view was built with another function than this process has. It is rebuilt once no"
+              + " node with that function is left.");
+
+  /** The view has stopped at a row that it cannot index. */
+  public static final RejectCause VIEW_STOPPED =
+      passing(
+          "view-stopped",
+          RejectReason.UNAVAILABLE,
+          "The view has stopped at a row that it cannot index. The explanation of the cluster names"
+              + " the key.");
+
+  /** The view has stopped, because it exceeds 512 MiB. */
+  public static final RejectCause VIEW_TOO_LARGE =
+      passing(
+          "view-too-large",
+          RejectReason.UNAVAILABLE,
+          "The view has stopped, because it exceeds 512 MiB. Let it list fewer rows, or use a"
+              + " projection into a database.");
+
   /** The waiting reads of the client's process have used up their share of the heap. */
   public static final RejectCause TOO_MANY_WAITS =
       passing(

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,7 +63,7 @@ record LocalReplicas(
   }
 
   /** See {@link RaftNode#purge}. */
-  synchronized NodePurge purge(Duration grace) {
+  synchronized NodePurge purge(Duration grace, Callable<String> views) {
     if (grace.isNegative() || grace.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(
           "grace is " + grace.toSeconds() + " s, but must be from 0 to a day");
@@ -72,7 +73,7 @@ record LocalReplicas(
     if (last != null && !last.status().step().isEmpty()) {
       throw new IllegalStateException("an earlier purge is still " + last.status().step());
     }
-    purge.begin(grace);
+    purge.begin(grace, views);
     lastPurge.set(purge);
     return purge;
   }

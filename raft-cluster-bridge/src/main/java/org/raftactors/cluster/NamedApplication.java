@@ -70,6 +70,9 @@ public final class NamedApplication<C, Q, R> {
             problem -> {
               throw new IllegalArgumentException(problem);
             });
+    if (name.equals(ApplicationPart.VIEWS)) {
+      throw new IllegalArgumentException("name = \"" + name + "\": is reserved for views");
+    }
     return new NamedApplication<>(
         name, partitions, Objects.requireNonNull(application, "application"));
   }

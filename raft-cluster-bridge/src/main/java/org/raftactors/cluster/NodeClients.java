@@ -14,10 +14,25 @@ import org.raftactors.cluster.internal.support.settings.NodeSettings;
 
 /** Makes the clients and streams of a node, for its main application and for named ones. */
 record NodeClients(
-    ActorSystem<?> system, NodeSettings settings, NodeHost host, NodeLifecycle lifecycle) {
+    ActorSystem<?> system,
+    NodeSettings settings,
+    NodeHost host,
+    NodeLifecycle lifecycle,
+    ProcessViews views) {
+
+  NodeClients(
+      ActorSystem<?> system, NodeSettings settings, NodeHost host, NodeLifecycle lifecycle) {
+    this(
+        system,
+        settings,
+        host,
+        lifecycle,
+        new ProcessViews(host, ways -> engine(system, settings, lifecycle, ways)));
+  }
 
   <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
-    return new RaftClient<>(hostOf(application), engine(host.routes()), application);
+    return new RaftClient<>(
+        hostOf(application), engine(host.routes()), application.codecs(), views);
   }
 
   <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {
@@ -42,6 +57,11 @@ record NodeClients(
   }
 
   private ClientEngine engine(Routes ways) {
+    return engine(system, settings, lifecycle, ways);
+  }
+
+  private static ClientEngine engine(
+      ActorSystem<?> system, NodeSettings settings, NodeLifecycle lifecycle, Routes ways) {
     ClientEngine engine =
         new ClientEngine(
             system, settings.client(), ways, lifecycle.partitionSettings().core().maxEntryBytes());

@@ -30,6 +30,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.routing.BatchReplies;
 import org.raftactors.cluster.internal.client.routing.Routes;
+import org.raftactors.cluster.internal.client.views.Views;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.node.LastWrites;
 import org.raftactors.cluster.internal.node.NodeSetup;
@@ -87,6 +88,7 @@ import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.state.RaftView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +134,7 @@ final class NodeLifecycle {
   private final UpgradeWait upgrade;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
-  private final List<ApplicationServer> servers = new CopyOnWriteArrayList<>();
+  private final List<Supplier<CompletableFuture<Done>>> servers = new CopyOnWriteArrayList<>();
   private volatile @Nullable NodeApplications applications;
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
@@ -270,11 +272,29 @@ final class NodeLifecycle {
   }
 
   CompletionStage<Done> serve(ApplicationServer server) {
-    servers.add(server);
+    servers.add(server::close);
     CompletionStage<Done> end =
         hasBegunToStop() ? CompletableFuture.completedStage(Done.getInstance()) : state.stopped();
     var unused = end.thenCompose(done -> server.close());
     return server.openWhenReady(state.started());
+  }
+
+  /** Runs views from the node's start until its servers close, so that they can be handed over. */
+  void keep(Views views, List<? extends RaftView<?>> declared) {
+    var stop = new CompletableFuture<Done>();
+    String node = settings.self().value();
+    var all = declared.stream().map(view -> views.keep(view, node, stop)).toList();
+    var ended = CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+    Supplier<CompletableFuture<Done>> close =
+        () -> {
+          stop.complete(Done.getInstance());
+          var done = ended.handle((any, failure) -> Done.getInstance());
+          return process.completeOnTimeout(done, Done.getInstance(), Duration.ofSeconds(1));
+        };
+    servers.add(close);
+    CoordinatedShutdown.get(system)
+        .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "raft-views", close::get);
+    var unused = state.stopped().whenComplete((done, e) -> stop.complete(Done.getInstance()));
   }
 
   private synchronized boolean hasBegunToStop() {
@@ -282,8 +302,7 @@ final class NodeLifecycle {
   }
 
   private CompletionStage<Done> closeServers() {
-    var closing =
-        servers.stream().map(ApplicationServer::close).toArray(CompletableFuture<?>[]::new);
+    var closing = servers.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new);
     var closed = CompletableFuture.allOf(closing).thenApply(all -> Done.getInstance());
     return closed.isDone()
         ? closed

@@ -77,6 +77,10 @@ final class PlainRequests<C, Q, R> {
     return new ClientLogs(host, engine, Optional.ofNullable(named), ofRows);
   }
 
+  boolean isForOnePartition() {
+    return named != null;
+  }
+
   Codecs<C, Q, R> codecs() {
     return codecs;
   }

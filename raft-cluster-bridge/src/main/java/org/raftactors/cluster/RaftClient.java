@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -23,7 +24,11 @@ import org.raftactors.cluster.internal.client.ClientEngine;
 import org.raftactors.cluster.internal.client.ClientHost;
 import org.raftactors.cluster.internal.client.RequestKeys;
 import org.raftactors.cluster.internal.client.projection.RowPages;
+import org.raftactors.cluster.internal.client.views.Views;
 import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.state.RaftView;
+import org.raftactors.state.Search;
+import org.raftactors.state.ViewPage;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,
@@ -105,16 +110,22 @@ public final class RaftClient<C, Q, R> {
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private final ClientHost host;
+
+  /** Null unless this is a client of all keys of a cluster's main application. */
+  private final @Nullable ProcessViews views;
+
   private final ActorSystem<?> system;
   private final PlainRequests<C, Q, R> plain;
   private final ExactlyOnceRequests<C, R> hosted;
   private final boolean typed;
 
   RaftClient(ClientHost host, ClientEngine engine, RaftApplication<C, Q, R> application) {
-    this(host, engine, application.codecs());
+    this(host, engine, application.codecs(), null);
   }
 
-  RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+  RaftClient(
+      ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, @Nullable ProcessViews views) {
+    this.views = views;
     ValueCheck check = ValueCheck.of(engine.system());
     this.host = host;
     this.system = engine.system();
@@ -129,6 +140,7 @@ public final class RaftClient<C, Q, R> {
       ExactlyOnceRequests<C, R> hosted,
       boolean typed) {
     this.host = other.host;
+    this.views = plain.isForOnePartition() ? null : other.views;
     this.system = other.system;
     this.plain = plain;
     this.hosted = hosted;
@@ -608,6 +620,62 @@ public final class RaftClient<C, Q, R> {
    */
   public Source<KeyedRow, NotUsed> rows(String prefix) {
     return new RowPages(plain.logs(true), prefix).all().mapConcat(KeyedRow::allOf);
+  }
+
+  /**
+   * Searches a view within the client's deadline, as {@link #find(RaftView, Search, Duration)}
+   * does.
+   *
+   * @param view a view that the nodes were started with
+   * @param search selects the terms and the page
+   * @param <V> the type of the rows
+   * @return the page, or a rejection
+   */
+  public <V> CompletionStage<ReadResult<ViewPage<V>>> find(RaftView<V> view, Search search) {
+    return find(view, search, host.deadline());
+  }
+
+  /**
+   * Searches a view. <b>The answer reflects every write that was acknowledged before this call.</b>
+   * Otherwise the search is rejected, with a cause whose code begins with {@code view-}, or with
+   * that of a partition which does not answer. The search reads from each partition, and so wakes
+   * those that sleep. Concurrent searches share these reads.
+   *
+   * @param view a view that the nodes were started with
+   * @param search selects the terms and the page
+   * @param within the deadline
+   * @param <V> the type of the rows
+   * @return the page, or a rejection. The token of the answer is of no use for other reads
+   * @throws IllegalStateException if this is a client of a named application, of one partition or
+   *     of a group, which have no views
+   */
+  public <V> CompletionStage<ReadResult<ViewPage<V>>> find(
+      RaftView<V> view, Search search, Duration within) {
+    return views().find(view, search, false, checked(within));
+  }
+
+  /**
+   * Searches a view as {@link #find(RaftView, Search)} does, but may miss any number of recent
+   * writes, also erasures. It costs one read, and works while other partitions are unavailable,
+   * once this process has compared its function with the view. It is still rejected while the view
+   * is being built, has stopped, or has another function.
+   *
+   * @param view a view that the nodes were started with
+   * @param search selects the terms and the page
+   * @param <V> the type of the rows
+   * @return the page, or a rejection
+   */
+  public <V> CompletionStage<ReadResult<ViewPage<V>>> findStale(RaftView<V> view, Search search) {
+    return views().find(view, search, true, host.deadline());
+  }
+
+  private Views views() {
+    if (views == null) {
+      throw new IllegalStateException(
+          "views cover the main application of a cluster, so search them with its client, and not"
+              + " with that of a named application, a partition or a group");
+    }
+    return views.get();
   }
 
   /**

@@ -23,6 +23,8 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.SnapshotResult;
+import org.raftactors.cluster.internal.client.views.ViewTable;
+import org.raftactors.cluster.internal.client.views.Views;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
@@ -55,6 +57,7 @@ import org.raftactors.internal.support.pekko.Versions;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.settings.BackgroundWork;
 import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.state.RaftView;
 
 /**
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
@@ -272,7 +275,49 @@ public final class RaftNode implements Extension {
    */
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
-    return lifecycle.start(new NodeApplications(application, named), this::health);
+    return start(application, named, List.of());
+  }
+
+  /**
+   * Starts the node with views of the main application's rows. To be called once. The start does
+   * not wait until they are built.
+   *
+   * @param application the main application, which must record
+   * @param views at most 20 views, which {@link RaftClient#find} then searches
+   * @return as {@link #start(RaftApplication)}
+   * @throws IllegalArgumentException if there are too many, or two have the same name
+   */
+  public CompletionStage<Started> start(
+      RaftApplication<?, ?, ?> application, RaftView<?>... views) {
+    return start(application, List.of(), List.of(views));
+  }
+
+  /**
+   * Starts the node with further applications and with views. To be called once.
+   *
+   * @param application the main application
+   * @param named as for {@link #start(RaftApplication, List)}
+   * @param views as for {@link #start(RaftApplication, RaftView...)}
+   * @return as {@link #start(RaftApplication)}
+   */
+  public CompletionStage<Started> start(
+      RaftApplication<?, ?, ?> application,
+      List<? extends NamedApplication<?, ?, ?>> named,
+      List<? extends RaftView<?>> views) {
+    List<RaftView<?>> declared = List.copyOf(views);
+    var all =
+        new NodeApplications(application, named, declared, () -> ViewTable.application(system));
+    CompletionStage<Started> started = lifecycle.start(all, this::health);
+    if (!declared.isEmpty()) {
+      var unused = started.thenRun(() -> lifecycle.keep(views(), declared));
+    }
+    return started;
+  }
+
+  /** {@return the views of the cluster, for the routes of operators} */
+  @InternalApi
+  public Views views() {
+    return clients.views().get();
   }
 
   /**
@@ -541,7 +586,7 @@ public final class RaftNode implements Extension {
    */
   @InternalApi
   public NodePurge purge(Duration grace) {
-    return local.purge(grace);
+    return local.purge(grace, () -> views().catchUpOrClear());
   }
 
   /** {@return which applications of this running node record, for the route of operators} */

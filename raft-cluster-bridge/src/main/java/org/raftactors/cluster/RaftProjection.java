@@ -21,6 +21,8 @@ import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.LeaderWork;
+import org.raftactors.ReadResult;
+import org.raftactors.cluster.internal.client.projection.CatchingUp;
 import org.raftactors.cluster.internal.client.projection.ClientLogs;
 import org.raftactors.cluster.internal.client.projection.ProjectionNames;
 import org.raftactors.cluster.internal.client.projection.RowPages;
@@ -293,6 +295,7 @@ public final class RaftProjection<C, Q, R, T> {
   private final Target target;
   private final int batchSize;
   private final Duration hold;
+  private final CatchingUp catchingUp;
 
   private RaftProjection(Feed feed, Target target) {
     this(feed, target, 500, Duration.ofMinutes(10));
@@ -303,6 +306,7 @@ public final class RaftProjection<C, Q, R, T> {
     this.target = target;
     this.batchSize = batchSize;
     this.hold = hold;
+    this.catchingUp = new CatchingUp(feed.logs(), target);
   }
 
   /**
@@ -472,6 +476,20 @@ public final class RaftProjection<C, Q, R, T> {
           "batch size = " + entries + ": must be from 1 to " + LARGEST_BATCH);
     }
     return new RaftProjection<>(feed, target, entries, hold);
+  }
+
+  /**
+   * Waits until the projected data reflects every write that was acknowledged before this call.
+   * Query the database afterwards, and not a replica of it that may lag. The runner may be in any
+   * process. This costs one read for each partition, and calls of {@link OffsetStore#load}, which
+   * can overlap with the runner's calls.
+   *
+   * @param within the longest wait
+   * @return answered if the data is complete, belongs to this cluster and has these writes;
+   *     otherwise rejected, usually as {@code wait-expired}. It fails if the store throws
+   */
+  public CompletionStage<ReadResult<Done>> whenCaughtUp(Duration within) {
+    return catchingUp.await(RaftClient.checked(within));
   }
 
   /**

@@ -112,6 +112,7 @@ public final class RaftRemote implements Extension {
   private final RemoteSettings settings;
   private final RemoteCluster cluster;
   private final ClientHost host;
+  private final ProcessViews views;
 
   private RaftRemote(ActorSystem<?> system) {
     Config config = system.settings().config();
@@ -121,6 +122,7 @@ public final class RaftRemote implements Extension {
     DoubtfulSettings.warnClient(config, ProcessEnvironment.of(system));
     this.cluster = new RemoteCluster(system, settings);
     this.host = new RemoteHost(cluster, settings.client().deadline(), List.of());
+    this.views = new ProcessViews(host, cluster::newEngine);
     if (system.classicSystem().settings().HasCluster()) {
       LastWrites.announce(system, Set::of);
     }
@@ -142,7 +144,11 @@ public final class RaftRemote implements Extension {
   }
 
   private <C, Q, R> RaftClient<C, Q, R> clientAt(ClientHost own, Codecs<C, Q, R> codecs) {
-    return new RaftClient<>(own, cluster.newEngine(own.routes()), codecs);
+    return new RaftClient<>(
+        own,
+        cluster.newEngine(own.routes()),
+        codecs,
+        own instanceof ApplicationRoutes ? null : views);
   }
 
   private void onReplaced(String reason) {

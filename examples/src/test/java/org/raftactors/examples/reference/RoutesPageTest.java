@@ -143,6 +143,13 @@ class RoutesPageTest {
       POST /cluster/pause-calls | `kind` | Lets no further attempt of the kind start. | 200 once all nodes have confirmed; 409 for an unknown kind; 503; 504 if the outcome is unknown, or with the nodes that have not confirmed
       POST /cluster/unpause-calls | `kind` | Ends the pause of the kind. | 200, 409, 503, 504
 
+      ## Views
+
+      GET /raft/views | | Lists the [`views`](views.md). Each has `name`, `state`, `percent`, `rows`, `bytes`, and the `node` that runs it. | 200, 503
+      GET /raft/find | `view`, [`term`], [`starting-with`], [`from`], [`before`], [`descending`], [`limit`], [`page`] | Searches a view. `term` is a JSON list of texts, in the form of the command `find`. The answer has `rows`, and `next` unless it is the last page. | 200; 503 with the cause
+      POST /raft/rebuild-view | `view` | Empties the view, which is then built again. | 200; 409 for an unknown view; 504
+      POST /raft/drop-view | `view` | Deletes the view. | 200; 409 for an unknown view, or if a node runs it; 504
+
       ## Changing partitions
 
       The cluster carries out such a change as a *plan*, which [Splitting and merging](scaling.md#splitting-and-merging-partitions) explains.

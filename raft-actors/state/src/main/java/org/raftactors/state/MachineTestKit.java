@@ -5,12 +5,15 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
@@ -18,9 +21,11 @@ import org.raftactors.StateMachine;
 import org.raftactors.internal.commands.calls.CallKind;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.support.codec.ValueCheck;
+import org.raftactors.internal.support.codec.bounded.CodecCalls;
 import org.raftactors.state.internal.simulation.RuleCheck;
 import org.raftactors.state.internal.simulation.SimulatedStore;
 import org.raftactors.state.internal.storage.MemoryDisk;
+import org.raftactors.state.internal.views.Entries;
 import org.raftactors.testkit.internal.actors.LocalCalls;
 import org.raftactors.testkit.internal.actors.LocalPartition;
 import org.raftactors.testkit.internal.actors.Mistake;
@@ -280,6 +285,36 @@ public final class MachineTestKit<C, Q, R> {
   public R query(Q query) {
     answeredCalls();
     return partition().query(Objects.requireNonNull(query, "query"));
+  }
+
+  /**
+   * Answers a search as {@code RaftClient.find} does, by running the view's function on all rows.
+   * Whatever would stop the view is thrown here.
+   *
+   * @param view any view of this machine's rows
+   * @param search selects the terms and the page
+   * @param <V> the type of the rows
+   * @return the page
+   */
+  public <V> ViewPage<V> find(RaftView<V> view, Search search) {
+    answeredCalls();
+    RowRange range = search.entries();
+    NavigableMap<byte[], ViewPage.Found<V>> all = new TreeMap<>(Arrays::compareUnsigned);
+    for (var row : partition().rows(RowRange.bytesOf(view.prefix()))) {
+      V value = CodecCalls.decode(view.codec(), row.value());
+      byte[] terms = view.storedTermsOf(value);
+      var unused = Entries.checkedWeight(row.place(), terms, row.value().length);
+      for (byte[] entry : Entries.namesOf(row.place(), terms)) {
+        all.put(entry, new ViewPage.Found<>(row.key(), Entries.rowNameOf(entry), value));
+      }
+    }
+    all.headMap(range.start()).clear();
+    range.end().ifPresent(end -> all.tailMap(end).clear());
+    var ordered = range.isDescending() ? all.descendingMap() : all;
+    List<byte[]> page = ordered.keySet().stream().limit(search.pageSize()).toList();
+    return new ViewPage<>(
+        page.stream().map(all::get).toList(),
+        page.size() < all.size() ? Optional.of(Entries.tokenOf(page.getLast())) : Optional.empty());
   }
 
   /**

@@ -10,6 +10,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.client.EarlyRequests;
 import org.raftactors.metrics.RaftMetrics;
+import org.raftactors.state.RaftView;
 import org.raftactors.state.StateStore;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
@@ -98,15 +99,17 @@ final class NodeBeans implements DisposableBean {
       ActorSystem<?> system,
       RaftNode node,
       RaftApplication<?, ?, ?> application,
-      ObjectProvider<NamedApplication<?, ?, ?>> named) {
+      ObjectProvider<NamedApplication<?, ?, ?>> named,
+      ObjectProvider<RaftView<?>> views) {
     var others = named.orderedStream().toList();
+    var declared = views.orderedStream().toList();
     return new NodeRunner(
         context,
         system,
         node,
         () -> {
           EarlyRequests.ADVICE.remove();
-          return node.start(application, others);
+          return node.start(application, others, declared);
         });
   }
 

@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Import;
 
 /**
  * Makes the beans of a node, and starts the node with the application's {@code RaftApplication} and
- * all its {@code NamedApplication} beans.
+ * all its {@code NamedApplication} and {@code RaftView} beans.
  *
  * <p>A bean of the application replaces the {@link RaftSettings}, {@code ActorSystem}, {@code
  * RaftNode}, {@code StateStore} or {@code RaftMetrics} by its type. The main application's {@code

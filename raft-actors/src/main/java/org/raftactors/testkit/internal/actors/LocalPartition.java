@@ -28,6 +28,7 @@ import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.commands.calls.StoredCalls;
 import org.raftactors.internal.commands.post.DirectPath;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.commands.post.StoredCommands;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
@@ -163,6 +164,18 @@ public final class LocalPartition<C, Q, R> {
     Q asked =
         decode(codecs.query(), encode(codecs.query(), query, limits, CodecCalls.MAX_LOCAL_BYTES));
     return copy(codecs.result(), machine.query(asked));
+  }
+
+  /** Returns the rows of all keys whose names have a prefix. */
+  public List<RowPage.Row> rows(byte[] prefix) {
+    List<RowPage.Row> rows = new ArrayList<>();
+    for (byte[] cursor = RowPage.cursorAt(0); cursor.length > 0; ) {
+      byte[] query = new RowPage.Query(prefix, cursor, -1).encode();
+      RowPage page = RowPage.of(post.query(Packet.decode(query, 0, query.length)));
+      rows.addAll(page.rows());
+      cursor = page.next();
+    }
+    return rows;
   }
 
   /** Returns the waiting messages. Those of one pair of keys are in their order. */

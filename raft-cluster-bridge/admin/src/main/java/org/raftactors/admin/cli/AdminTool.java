@@ -53,7 +53,8 @@ public final class AdminTool {
           RowsCommand.class,
           HistoryCommand.class,
           TransferCommand.class,
-          VerifyCommand.class);
+          VerifyCommand.class,
+          ViewCommands.class);
 
   private static final int DONE = 0;
   private static final int FAILED = 1;

@@ -49,7 +49,7 @@ final class CallCommands {
     return parameter("kind", kind) + parameter("older-than-millis", age.map(Duration::toMillis));
   }
 
-  private static String parameter(String name, Optional<?> value) {
+  static String parameter(String name, Optional<?> value) {
     return value.map(it -> "&" + name + "=" + Conversation.encode(it.toString())).orElse("");
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.placement.ApplicationCreation;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedApplication;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
@@ -107,6 +108,8 @@ final class ApplicationUpkeep {
           .orElse("");
     } else if (!mapped.isWhole()) {
       return "lacks some of its partitions, and serves no requests";
+    } else if (name.equals(ApplicationPart.VIEWS)) {
+      return "";
     } else if (count == null) {
       return "exists in the cluster, but this node was started without it, and runs none of its"
           + " replicas";

@@ -83,7 +83,8 @@ class WrongApplicationTest {
 
   private Map<String, String> namedTypes(Codec<?> main, Codec<?> named) {
     var other = NamedApplication.of("other", 1, application(named));
-    var types = new NodeApplications(application(main), List.of(other)).namedTypes();
+    var types =
+        new NodeApplications(application(main), List.of(other), List.of(), () -> null).namedTypes();
     types.remove(NodeApplications.formatOf(other.application().codecs()));
     return types;
   }

@@ -32,6 +32,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.state.RaftView;
 import org.raftactors.testkit.internal.ports.PortReservation;
 
 /**
@@ -67,6 +68,7 @@ public final class TestCluster implements AutoCloseable {
   private final BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications;
   private final BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>>
       named;
+  private final List<RaftView<?>> views;
   private final Waiting waiting;
   private final Path root;
   private final boolean temporary;
@@ -79,10 +81,12 @@ public final class TestCluster implements AutoCloseable {
   TestCluster(
       BiFunction<NodeId, ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
       BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named,
+      List<RaftView<?>> views,
       Duration timeout,
       @Nullable Path parent) {
     this.applications = applications;
     this.named = named;
+    this.views = views;
     waiting = new Waiting(timeout, nodes.values());
     temporary = parent == null;
     try {
@@ -270,6 +274,7 @@ public final class TestCluster implements AutoCloseable {
     starting.start(
         system -> applications.apply(node, system),
         system -> named.apply(node, system),
+        views,
         () -> nodes().stream().filter(id -> isCut(node, id)).forEach(id -> block(node, id, true)));
   }
 

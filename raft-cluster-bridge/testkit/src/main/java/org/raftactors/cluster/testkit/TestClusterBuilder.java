@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.state.RaftView;
 
 /**
  * Collects the options of a {@link TestCluster}. Each call of {@link #start} starts a separate
@@ -26,6 +27,7 @@ public final class TestClusterBuilder {
   private Config settings = ConfigFactory.empty();
   private BiFunction<NodeId, ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named =
       (node, system) -> List.of();
+  private List<RaftView<?>> views = List.of();
   private int nodes = 3;
   private Duration timeout = Duration.ofMinutes(1);
   private @Nullable Path directory;
@@ -71,6 +73,17 @@ public final class TestClusterBuilder {
           applications) {
     Objects.requireNonNull(applications, "applications");
     named = (node, system) -> applications.apply(system);
+    return this;
+  }
+
+  /**
+   * Starts every node with views.
+   *
+   * @param all the views of the main application
+   * @return this builder
+   */
+  public TestClusterBuilder views(RaftView<?>... all) {
+    views = List.of(all);
     return this;
   }
 
@@ -156,7 +169,7 @@ public final class TestClusterBuilder {
    * @return the cluster, which the caller must close
    */
   public TestCluster start() {
-    TestCluster cluster = new TestCluster(applications, named, timeout, directory);
+    TestCluster cluster = new TestCluster(applications, named, views, timeout, directory);
     try {
       cluster.createNodes(nodes, settings, nodeSettings);
       cluster.nodes().forEach(cluster::start);

@@ -26,6 +26,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.internal.actor.machine.applying.PathChoice;
+import org.raftactors.state.RaftView;
 import scala.jdk.javaapi.FutureConverters;
 
 /** One node of a test cluster, across its runs. */
@@ -119,6 +120,7 @@ final class TestNode {
   void start(
       Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> applications,
       Function<ActorSystem<Void>, List<? extends NamedApplication<?, ?, ?>>> named,
+      List<RaftView<?>> views,
       Runnable beforeFirstMessage) {
     ActorSystem<Void> created = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
     system = created;
@@ -128,7 +130,7 @@ final class TestNode {
     RaftNode node = RaftNode.get(created);
     run = new Run(created, node);
     beforeFirstMessage.run();
-    started = node.start(application, others).toCompletableFuture();
+    started = node.start(application, others, views).toCompletableFuture();
   }
 
   /** Starts the actor system of a client without a replica, with the settings of this node. */

@@ -23,6 +23,7 @@ public final class UnguardedRoutes {
         new MessageRoutes(RaftNode.get(system).cluster()).create(),
         new CallRoutes(RaftNode.get(system).cluster().calls()).create(),
         new PointRoutes(system).create(),
+        new ViewRoutes(RaftNode.get(system)).create(),
         new PurgeRoutes(RaftNode.get(system)).create(),
         new PartitionRoutes(RaftNode.get(system)).create());
   }

@@ -24,6 +24,7 @@ import org.raftactors.cluster.internal.map.system.RestoreHold;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
 import org.raftactors.cluster.internal.map.system.SystemQuery;
+import org.raftactors.internal.support.util.KeySpace;
 
 /** The logs of the partitions that a client's requests can reach. Thread-safe. */
 public final class ClientLogs implements ProjectedLogs {
@@ -58,6 +59,15 @@ public final class ClientLogs implements ProjectedLogs {
   /** Returns the name of the client's application, unless that is the main application. */
   public Optional<String> application() {
     return application;
+  }
+
+  public KeySpace keys() {
+    return host.keys();
+  }
+
+  /** Tells whether the process's map has a named application. */
+  public boolean hasApplication(String name) {
+    return cluster.map().partitions().applications().containsKey(name);
   }
 
   /** Returns the one partition whose leader runs a projection, by the node's own map. */

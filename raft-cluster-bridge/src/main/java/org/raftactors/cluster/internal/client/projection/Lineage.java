@@ -74,6 +74,12 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     return partition == null ? !map.isGone(id) : partition.generation() < generation;
   }
 
+  /** Tells whether a merge or removal has ended a partition. */
+  boolean hasEnded(PartitionId id) {
+    MappedPartition partition = map.partition(id);
+    return partition == null || partition.isRetired();
+  }
+
   /** Tells whether a partition still has the keys that it had in a generation. */
   boolean isIn(PartitionId id, long generation) {
     MappedPartition partition = map.partition(id);

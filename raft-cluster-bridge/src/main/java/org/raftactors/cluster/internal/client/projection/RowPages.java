@@ -73,7 +73,7 @@ public final class RowPages {
   }
 
   /** Reads the page at a cursor from its present owner, and follows a split or merge. */
-  CompletionStage<ReadResult.Answered<RowPage>> at(byte[] cursor) {
+  public CompletionStage<ReadResult.Answered<RowPage>> at(byte[] cursor) {
     long position = RowPage.positionOf(cursor);
     MappedPartition owner = logs.ownerOf(position);
     return ask(owner, cursor)
@@ -116,9 +116,14 @@ public final class RowPages {
   }
 
   private CompletionStage<ReadResult<byte[]>> ask(MappedPartition partition, byte[] cursor) {
+    return ask(partition, cursor, DEADLINE);
+  }
+
+  CompletionStage<ReadResult<byte[]>> ask(
+      MappedPartition partition, byte[] cursor, Duration within) {
     long last = partition.range().map(PositionRange::last).orElse(-1L);
     byte[] query = new RowPage.Query(prefix, cursor, last).encode();
-    return logs.engine.read(partition, query, ReadLevel.LINEARIZABLE, DEADLINE);
+    return logs.engine.read(partition, query, ReadLevel.LINEARIZABLE, within);
   }
 
   private static ReadResult.Answered<RowPage> pageOf(

@@ -477,15 +477,16 @@ public final class Runner {
   private <V> void call(Callable<V> application, Consumer<V> then) {
     CompletableFuture<V> result = new CompletableFuture<>();
     await(result, then, true);
-    blocking.execute(
-        () -> {
-          try {
-            result.complete(application.call());
-          } catch (Throwable e) {
-            result.completeExceptionally(e);
-            ApplicationFailures.rethrowIfFatal(e);
-          }
-        });
+    blocking.execute(() -> call(application, result));
+  }
+
+  static <V> void call(Callable<V> application, CompletableFuture<V> result) {
+    try {
+      result.complete(application.call());
+    } catch (Throwable e) {
+      result.completeExceptionally(e);
+      ApplicationFailures.rethrowIfFatal(e);
+    }
   }
 
   /** The exceptions of the application's code may quote commands, so the log redacts them. */

@@ -14,6 +14,7 @@ import org.raftactors.cluster.internal.map.system.NodeStanding;
 import org.raftactors.cluster.internal.map.system.SystemAnswer;
 import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.map.system.SystemMachine;
+import org.raftactors.internal.support.format.FormatLevel;
 
 /**
  * Decides whether the partitions of a named application can be created, and where. Their number can
@@ -44,7 +45,11 @@ public record ApplicationCreation(
     }
     List<NodeId> lacking =
         counts.keySet().stream().filter(node -> counts.getOrDefault(node, 0) == 0).toList();
-    if (!lacking.isEmpty()) {
+    if (name.equals(ApplicationPart.VIEWS)) {
+      if (map.level() < FormatLevel.NEWEST) {
+        return Optional.of("views need format level 9, which raft-admin raise-level 9 sets");
+      }
+    } else if (!lacking.isEmpty()) {
       return Optional.of("nodes %s were started without it".formatted(lacking));
     } else if (!unheard.isEmpty()) {
       return Optional.of("nodes %s have not been heard".formatted(unheard));

@@ -19,6 +19,12 @@ public record ApplicationPart(String application, int index, int count) {
   /** The beginning of the names of all partitions of named applications. */
   public static final String PREFIX = "raft-actors.app/";
 
+  /**
+   * The library's own application, which stores the views. It exists only from format level 9 on,
+   * where every node runs it. A node announces it only if it has a view, and so wants it created.
+   */
+  public static final String VIEWS = "raft-views";
+
   private static final String NAME = "[A-Za-z0-9._-]{1,64}";
   private static final Pattern APPLICATION = Pattern.compile(NAME);
   private static final Pattern PARTITION =

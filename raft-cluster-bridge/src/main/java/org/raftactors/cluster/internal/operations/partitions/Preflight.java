@@ -186,19 +186,21 @@ public record Preflight(
 
   /** Nodes that run a named application would create it again as soon as it is removed. */
   private Optional<PartitionChange> stillRun(ClusterMap map, MappedPartition partition) {
+    String name = partition.application().orElse("");
+    var announcements = state.presence().announcements();
     List<NodeId> running =
         map.nodes().stream()
             .filter(node -> node.standing() != NodeStanding.GONE)
             .map(MappedNode::id)
-            .filter(
-                node -> !isSilent(node) && !state.presence().announcements().lacks(node, partition))
+            .filter(node -> !isSilent(node))
+            .filter(node -> announcements.of(node).map(its -> its.containsKey(name)).orElse(true))
             .toList();
     return running.isEmpty()
         ? Optional.empty()
         : refused(
             Reason.INVALID,
             "nodes %s still run the application '%s': start them without it, and then remove it"
-                .formatted(running, partition.application().orElse("")));
+                .formatted(running, name));
   }
 
   private static List<MappedPartition> partitions(ClusterMap map, PartitionId... ids) {

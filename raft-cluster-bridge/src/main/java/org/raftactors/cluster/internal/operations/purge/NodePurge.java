@@ -21,6 +21,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.client.routing.DirectAsk;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.NodeStanding;
@@ -49,6 +50,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStore;
  * One purge of one node. It runs on a thread that may block, and takes one replica after the other:
  *
  * <ol>
+ *   <li>Each view catches up with the deletions so far, or is emptied.
  *   <li>Each replica takes an up-to-date snapshot. It is read back, and the older ones are deleted.
  *   <li>After a time of grace for followers and readers, each replica cuts its log up to there.
  *   <li>Both databases are compacted.
@@ -130,10 +132,14 @@ public final class NodePurge {
     return status;
   }
 
-  /** Begins the purge, and returns at once. */
-  public void begin(Duration grace) {
+  /**
+   * Begins the purge, and returns at once.
+   *
+   * @param views removes the deleted rows from all views, and returns its obstacle or an empty text
+   */
+  public void begin(Duration grace, Callable<String> views) {
     var unused =
-        CompletableFuture.runAsync(() -> run(grace), SnapshotLimits.get(system).blocking())
+        CompletableFuture.runAsync(() -> run(grace, views), SnapshotLimits.get(system).blocking())
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
@@ -143,11 +149,14 @@ public final class NodePurge {
                 });
   }
 
-  private void run(Duration grace) {
+  private void run(Duration grace, Callable<String> views) {
     if (!retry("reading the cluster map", PATIENCE, this::confirmQuietMap)) {
       return;
     }
     ClusterMap first = map;
+    if (first.partitions().applications().containsKey(ApplicationPart.VIEWS)) {
+      retry("waiting for the views", PATIENCE, views);
+    }
     List<ReplicaSpec> replicas =
         first.partitions().all().stream()
             .flatMap(each -> each.specOn(node.id(), state.clusterId(), LogPosition.ZERO).stream())

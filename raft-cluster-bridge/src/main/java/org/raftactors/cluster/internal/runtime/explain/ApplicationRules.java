@@ -59,7 +59,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
     for (MappedNode node : survey.nodes()) {
       int count =
           announced(node.id()).map(its -> its.getOrDefault(name, 0)).orElse(application.count());
-      if (count == 0) {
+      if (count == 0 && !name.equals(ApplicationPart.VIEWS)) {
         findings
             .warning(
                 Code.APPLICATION_MISSING,
@@ -71,7 +71,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
                     + " longer needed, start all nodes without it, and "
                     + removal
                     + ".");
-      } else if (count != application.count()) {
+      } else if (count != 0 && count != application.count()) {
         findings
             .warning(
                 Code.APPLICATION_DIFFERS,

@@ -161,7 +161,11 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
         view.map().partitions().applications().isEmpty()
             ? Optional.empty()
             : partOf(partition.id());
-    boolean lacks = part.isPresent() && !way.applications().contains(part.get().application());
+    boolean lacks =
+        part.map(ApplicationPart::application)
+            .filter(
+                name -> !name.equals(ApplicationPart.VIEWS) && !way.applications().contains(name))
+            .isPresent();
     // Among nodes that answer equally well, a replica that is about to leave comes last.
     return (way.rank() | (replica.role() == ReplicaRole.LEAVING ? 0xFFFF : 0))
         + (lacks ? 1 << 20 : 0);

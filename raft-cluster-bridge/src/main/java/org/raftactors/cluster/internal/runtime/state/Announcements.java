@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 
@@ -66,7 +67,8 @@ public final class Announcements {
 
   /** Tells whether a node is known to lack the named application that a partition belongs to. */
   public boolean lacks(NodeId node, MappedPartition partition) {
-    if (partition.part().isEmpty()) {
+    if (partition.part().isEmpty()
+        || partition.part().get().application().equals(ApplicationPart.VIEWS)) {
       return false;
     }
     Announced last = announced.get(node);

@@ -4,15 +4,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.internal.support.codec.bounded.KeyedCodec;
+import org.raftactors.state.RaftView;
 
 /** The applications that a node was started with. Immutable. */
 public final class NodeApplications {
@@ -20,13 +24,29 @@ public final class NodeApplications {
   /** Each hello of the node lists them all. */
   private static final int MOST_NAMED = 100;
 
+  /** Each view takes two of the 64 places that a replica has for projections by default. */
+  private static final int MOST_VIEWS = 20;
+
   private final RaftApplication<?, ?, ?> main;
+  private final Supplier<RaftApplication<?, ?, ?>> table;
+  private final boolean hasViews;
   private final Map<String, NamedApplication<?, ?, ?>> named = new TreeMap<>();
 
   /** Throws an {@link IllegalArgumentException} if a name is used twice, or there are too many. */
   public NodeApplications(
-      RaftApplication<?, ?, ?> main, List<? extends NamedApplication<?, ?, ?>> others) {
+      RaftApplication<?, ?, ?> main,
+      List<? extends NamedApplication<?, ?, ?>> others,
+      List<? extends RaftView<?>> views,
+      Supplier<RaftApplication<?, ?, ?>> table) {
     this.main = main;
+    this.table = table;
+    this.hasViews = !views.isEmpty();
+    List<String> names = views.stream().map(RaftView::name).toList();
+    if (names.size() > MOST_VIEWS || Set.copyOf(names).size() < names.size()) {
+      throw new IllegalArgumentException(
+          "the views are %s: a node runs at most %s, and each needs its own name"
+              .formatted(names, MOST_VIEWS));
+    }
     if (others.size() > MOST_NAMED) {
       throw new IllegalArgumentException(
           "%d named applications are given: a node runs at most %d"
@@ -95,11 +115,17 @@ public final class NodeApplications {
   public Map<String, Integer> counts() {
     Map<String, Integer> counts = new TreeMap<>();
     named.forEach((name, each) -> counts.put(name, each.partitions()));
+    if (hasViews) {
+      counts.put(ApplicationPart.VIEWS, 1);
+    }
     return counts;
   }
 
   /** Returns the named application of a name, which the node must have, or else the main one. */
   public RaftApplication<?, ?, ?> get(Optional<String> name) {
+    if (name.equals(Optional.of(ApplicationPart.VIEWS))) {
+      return table.get();
+    }
     return name.isEmpty() ? main : Objects.requireNonNull(named.get(name.get())).application();
   }
 
@@ -111,7 +137,9 @@ public final class NodeApplications {
   public Optional<StateMachineFactory<?, ?, ?>> factoryOf(ClusterMap map, PartitionId partition) {
     Optional<String> name =
         Optional.ofNullable(map.partition(partition)).flatMap(MappedPartition::application);
-    return name.isEmpty() || named.containsKey(name.get())
+    return name.isEmpty()
+            || named.containsKey(name.get())
+            || name.get().equals(ApplicationPart.VIEWS)
         ? Optional.of(get(name).factory())
         : Optional.empty();
   }
