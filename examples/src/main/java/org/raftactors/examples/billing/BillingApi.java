@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.WebCallers;
 import org.raftactors.cluster.WebReply;
 import org.raftactors.examples.billing.Protocol.Cancel;
@@ -30,9 +31,10 @@ import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscribe;
 import org.raftactors.http.WebCall;
 import org.raftactors.http.WebRoutes;
+import org.raftactors.state.Search;
 
 /** Turns HTTP requests into commands and queries. A caller may repeat every request. */
-record BillingApi(WebCallers<Command, Query, Result> callers) {
+record BillingApi(WebCallers<Command, Query, Result> callers, RaftClient<?, ?, ?> client) {
 
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
@@ -43,6 +45,7 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
       GET or DELETE /customers/ID, or /customers/ID/subscriptions/ID
       GET /customers/ID/invoices/SUBSCRIPTION/PERIOD, with /outcome to wait for its charge
       GET /addresses/ADDRESS
+      GET /invoices/STATUS, for CHARGING, IN_DOUBT, UNPAID or GIVEN_UP, with ?page=NEXT for more
       An address has 1 to 64 characters, an @ and 1 to 190 more, with no blank, control code or /.
       An id has 1 to 64 ASCII letters, digits, - or _. Seats are from 1 to 9999, periods from 0.
       Each % needs two hex digits after it.\
@@ -76,6 +79,7 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
         .on("GET " + INVOICE + "/outcome", it -> outcome(it, invoice(it)))
         .on("GET " + INVOICE_BY_ID, it -> read(it, invoiceById(it)))
         .on("GET " + INVOICE_BY_ID + "/outcome", it -> outcome(it, invoiceById(it)))
+        .on("GET /invoices/{status:CHARGING|IN_DOUBT|UNPAID|GIVEN_UP}", this::openInvoices)
         .on("GET /addresses" + EMAIL, it -> read(it, new GetOwner(it.path("email"))))
         .otherwise(
             it -> completedStage(WebReply.of(400, "'" + it + "' is not one of these:\n" + RULES)));
@@ -105,6 +109,17 @@ record BillingApi(WebCallers<Command, Query, Result> callers) {
     var every = call.path("every").equals("monthly") ? ChronoUnit.MONTHS : ChronoUnit.MINUTES;
     int seats = Integer.parseInt(call.path("seats"));
     return write(call, new Subscribe(customer(call), subscription(call), seats, every));
+  }
+
+  private CompletionStage<WebReply> openInvoices(WebCall call) {
+    try {
+      var search = Search.of(call.path("status")).page(call.query("page").orElse(""));
+      return client
+          .find(Invoices.OPEN, search)
+          .thenApply(outcome -> orRepeat(WebReply.ofRead(outcome, page -> WebReply.of(200, page))));
+    } catch (IllegalArgumentException e) {
+      return completedStage(WebReply.of(400, String.valueOf(e.getMessage())));
+    }
   }
 
   private static String customer(WebCall call) {

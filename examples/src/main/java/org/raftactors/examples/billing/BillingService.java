@@ -34,9 +34,10 @@ public final class BillingService {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "billing", config);
     var application = RaftApplication.of(CODECS, StateStore.get(system).recording(billing, calls));
     RaftNode node = RaftNode.get(system);
-    node.start(application);
+    node.start(application, Invoices.OPEN);
 
-    var api = new BillingApi(new WebCallers<>(node.client(application), MAX_REQUESTS));
+    var client = node.client(application);
+    var api = new BillingApi(new WebCallers<>(client, MAX_REQUESTS), client);
     node.serve(() -> WebServer.open(host, port, api.routes()));
   }
 

@@ -2,6 +2,7 @@ package org.raftactors.examples.billing;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.raftactors.examples.billing.Protocol.Charge;
 import org.raftactors.examples.billing.Protocol.Charged;
@@ -14,7 +15,9 @@ import org.raftactors.examples.billing.Protocol.Settle;
 import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscription;
 import org.raftactors.state.Calls;
+import org.raftactors.state.RaftView;
 import org.raftactors.state.Rows;
+import org.raftactors.state.Term;
 
 /**
  * Charges invoices by durable calls. An invoice has at most one call at a time, and each call ends
@@ -31,6 +34,15 @@ import org.raftactors.state.Rows;
 public record Invoices(Duration deadline, Duration retryAfter) {
 
   private static final int MOST_FAILURES = 5;
+
+  /** Lists the invoices of all customers that are not paid, by their status and their number. */
+  public static final RaftView<Invoice> OPEN =
+      RaftView.of(
+          "open-invoices",
+          "invoice/",
+          Invoice.class,
+          it ->
+              it.status() == Status.PAID ? List.of() : List.of(Term.of(it.status(), it.number())));
 
   /** Returns the handlers, which run after the commit. If one throws, it is tried again. */
   public static Calls<Command> calls(Payments provider) {

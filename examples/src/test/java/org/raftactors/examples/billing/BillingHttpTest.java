@@ -60,13 +60,18 @@ class BillingHttpTest {
             system ->
                 RaftApplication.of(
                     CODECS, StateStore.get(system).recording(BILLING, Invoices.calls(payments))))
+        .views(Invoices.OPEN)
         .nodes(1)
         .start();
   }
 
   private static WebServer open(TestCluster cluster) throws IOException {
-    var api = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 256));
-    return WebServer.open("127.0.0.1", 0, api.routes());
+    return WebServer.open("127.0.0.1", 0, api(cluster, 256).routes());
+  }
+
+  private static BillingApi api(TestCluster cluster, int maxRequests) {
+    var client = cluster.remote().client(CODECS);
+    return new BillingApi(new WebCallers<>(client, maxRequests), client);
   }
 
   private CompletableFuture<HttpResponse<String>> send(WebServer server, String line) {
@@ -108,6 +113,9 @@ class BillingHttpTest {
         assertThat(ask(server, "GET /customers/c" + i + "/invoices/news/0/outcome").body())
             .contains("\"PAID\"");
       }
+      assertThat(ask(server, "GET /invoices/CHARGING").body())
+          .containsOnlyOnce("\"key\"")
+          .contains("customer/c1\"", "\"next\":null");
       assertThat(records.paid()).hasSize(39);
       assertThat(ask(server, "GET /customers/c1/invoices/news/0").body()).contains("CHARGING");
     }
@@ -147,7 +155,7 @@ class BillingHttpTest {
             .containsExactly(
                 reply.statusCode() == 400 ? "text/plain; charset=UTF-8" : "application/json");
       }
-      var routes = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1)).routes();
+      var routes = api(cluster, 1).routes();
       var badEscape = cluster.await(routes.answer("GET /addresses/100%@example.com", Map.of(), ""));
       assertThat(badEscape.status()).isEqualTo(400);
       assertThat(badEscape.body().toString()).contains("two hex digits");
@@ -157,7 +165,7 @@ class BillingHttpTest {
   @Test
   void retryOfARegistration_getsItsFirstAnswer_afterLaterChanges() {
     try (TestCluster cluster = cluster()) {
-      var routes = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1)).routes();
+      var routes = api(cluster, 1).routes();
       String steps =
           """
           200 1 PUT /customers/ann/email/a@example.com
@@ -179,7 +187,7 @@ class BillingHttpTest {
   void rejectedRequest_isToldToRepeat() {
     BillingApi stopped;
     try (TestCluster cluster = cluster()) {
-      stopped = new BillingApi(new WebCallers<>(cluster.remote().client(CODECS), 1));
+      stopped = api(cluster, 1);
     }
 
     var answer = stopped.routes().answer("DELETE /customers/ann", Map.of(), "");

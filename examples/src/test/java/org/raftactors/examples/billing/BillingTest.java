@@ -34,6 +34,8 @@ import org.raftactors.examples.billing.Protocol.Subscribe;
 import org.raftactors.examples.billing.provider.Provider.Mode;
 import org.raftactors.examples.billing.provider.Records;
 import org.raftactors.state.MachineTestKit;
+import org.raftactors.state.Search;
+import org.raftactors.state.ViewPage;
 
 /** The rules of the billing service, in virtual time and with a fake provider. */
 class BillingTest {
@@ -84,6 +86,9 @@ class BillingTest {
         .hasSize(39);
     assertThat(provider.paid()).hasSize(39);
     assertThat(status("c7")).isEqualTo(Status.CHARGING);
+    assertThat(kit.find(Invoices.OPEN, Search.of(Status.CHARGING)).rows())
+        .extracting(ViewPage.Found::key)
+        .containsExactly("customer/c7");
   }
 
   @Test

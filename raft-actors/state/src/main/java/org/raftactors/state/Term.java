@@ -67,10 +67,12 @@ public final class Term {
       case Term term -> term.bytes;
       case String text -> Entries.text(text);
       case Enum<?> constant -> Entries.text(constant.name());
-      case UUID _, Boolean _ -> Entries.text(part.toString());
-      case Double _, Float _ when !Double.isFinite(((Number) part).doubleValue()) ->
+      case UUID id -> Entries.text(id.toString());
+      case Boolean flag -> Entries.text(flag.toString());
+      case Number number
+          when !(number instanceof BigDecimal) && !Double.isFinite(number.doubleValue()) ->
           throw new IllegalArgumentException(
-              "a part of a term is " + part + ", but must be finite");
+              "a part of a term is " + number + ", but must be finite");
       case Number number -> Entries.number(new BigDecimal(number.toString()));
       case Instant time -> Entries.instant(time);
       case LocalDate day -> Entries.instant(day.atStartOfDay(ZoneOffset.UTC).toInstant());

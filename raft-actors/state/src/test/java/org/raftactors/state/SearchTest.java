@@ -139,7 +139,7 @@ class SearchTest {
         .isThrownBy(() -> keys(Search.all()))
         .withMessageContaining("524288");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Term.of("a", null))
+        .isThrownBy(() -> Term.of(new Object[2]))
         .withMessageContaining("null");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Term.of(List.of()))

@@ -32,6 +32,7 @@ final class FeatureRows {
     table.background();
     table.listings();
     table.projections();
+    table.views();
     table.peaks();
     table.values();
     table.slowReads();
@@ -235,6 +236,34 @@ final class FeatureRows {
         NodeSides.catchingUp(15_000),
         deposits,
         "");
+  }
+
+  private void views() {
+    group = "views";
+    Side viewed = NodeSides.wallet(Rig.VIEWED, MAIN, "deposit", 64);
+    rate("view-deposit", "Deposits with one view", 64, viewed, NodeSides.deposits(64), "0.8");
+    group = "searches";
+    add(
+        "view-find",
+        "A search for 50 rows among a million",
+        Unit.MILLIS,
+        ViewSides.find(),
+        null,
+        "3 ms");
+    add(
+        "view-find-fresh",
+        "The same right after a write, at 1,000 writes a second",
+        Unit.MILLIS,
+        ViewSides.findAfterWrite(),
+        null,
+        "15 ms");
+    add(
+        "view-build",
+        "Building a view of a million rows",
+        Unit.ROWS,
+        ViewSides.build(),
+        null,
+        "30,000 rows/s");
   }
 
   private void peaks() {

@@ -37,6 +37,9 @@ import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.examples.wallet.Wallet;
+import org.raftactors.state.RaftView;
+import org.raftactors.state.Search;
+import org.raftactors.state.Term;
 
 /** A process of the scenario {@code features}, which also makes its share of each load. */
 final class FeatureServer {
@@ -62,6 +65,8 @@ final class FeatureServer {
     /** A node of the wallet, with all named applications. */
     WALLET,
 
+    /** A node of the wallet with a view of its balances. */
+    VIEWED,
     /** A node that has only a ledger. */
     LEDGER,
 
@@ -98,6 +103,7 @@ final class FeatureServer {
         switch (Kind.valueOf(System.getProperty(KIND))) {
           case WALLET -> new FeatureServer(WalletServer.configuration(arguments)).startWallet();
           case LEDGER -> new FeatureServer(WalletServer.configuration(arguments)).startLedger();
+          case VIEWED -> new FeatureServer(WalletServer.configuration(arguments)).startViewed();
           case GROUP -> new FeatureServer(ofGroup(arguments)).startGroup(arguments[0]);
           case REMOTE -> new FeatureServer(ofRemoteClient()).startRemoteClient();
         };
@@ -147,6 +153,16 @@ final class FeatureServer {
     wallets.put(MAIN, new WalletLoads(system, node().client(wallet)));
     wallets.put(WALLET_4, new WalletLoads(system, node().client(four)));
     further.forEach(each -> ledgers.put(each.name(), new LedgerLoads(system, node().client(each))));
+    return this;
+  }
+
+  private FeatureServer startViewed() {
+    var wallet = Deliveries.wallet(system);
+    var view = RaftView.of("by-balance", "balance", Long.class, cents -> List.of(Term.of(cents)));
+    node().start(wallet, view).toCompletableFuture().join();
+    var client = node().client(wallet);
+    client.find(view, Search.all(), PATIENCE).toCompletableFuture().join().resultOrThrow();
+    wallets.put(MAIN, new WalletLoads(system, client));
     return this;
   }
 

@@ -170,6 +170,8 @@ class FeatureSystems {
             case NODES -> cluster(it, FeatureServer.class, NODES, kind(FeatureServer.Kind.WALLET));
             case SIZED -> cluster(it, FeatureServer.class, NODES, kind(FeatureServer.Kind.LEDGER));
             case GROUP -> cluster(it, FeatureServer.class, NODES, kind(FeatureServer.Kind.GROUP));
+            case VIEWED -> cluster(it, FeatureServer.class, NODES, kind(FeatureServer.Kind.VIEWED));
+            case SEARCHED -> cluster(it, ViewServer.class, NODES, ONE_PARTITION);
             case REMOTE -> remoteClient(it);
             case JOURNAL ->
                 cluster(

@@ -26,6 +26,10 @@ enum Rig {
   /** Three nodes whose state has a chosen size, for splits, backups and restores. */
   SIZED(0.1),
 
+  /** Three nodes of the wallet with a view of its balances. */
+  VIEWED(1),
+  /** Three nodes with a million bookings and a view of them. */
+  SEARCHED(0.4),
   POSTGRES(0);
 
   /** Its warm-up, as a multiple of {@code --prewarm}. */

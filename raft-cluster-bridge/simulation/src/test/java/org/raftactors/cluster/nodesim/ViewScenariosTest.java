@@ -94,6 +94,29 @@ class ViewScenariosTest {
   }
 
   @Test
+  void deletedRows_leaveTheView_ifTheirPageWasCutShort() {
+    try (var cluster = new ViewCluster(1, 1, BY_NUMBER)) {
+      cluster.bound("bytes of a view's write", 1).start();
+      for (int i = 0; i < 30; i++) {
+        cluster.write("k0 put r/%s v 1".formatted(i));
+      }
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).startsWith("k0");
+      cluster.ask(cluster.any(), node -> node.views().rebuild("numbers"));
+      while (cluster.summary("numbers").rows() < 3) {
+        cluster.world.runFor(Duration.ofMillis(2));
+      }
+      cluster.node(1).kill();
+      cluster.deployEverywhere();
+      assertThat(cluster.summary("numbers").rows()).isBetween(3L, 29L);
+
+      cluster.write("k0 erase");
+      cluster.deployEverywhere(BY_NUMBER);
+
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEmpty();
+    }
+  }
+
+  @Test
   void view_storesNothing_untilTheLevelIsRaised() {
     try (var cluster = new ViewCluster(1, 2, BY_NUMBER)) {
       LowLevel.found(cluster.site);
@@ -122,6 +145,7 @@ class ViewScenariosTest {
       cluster.start().write("k1 erase");
 
       assertThat(cluster.outcome(fresh, BY_NUMBER)).isEqualTo("view-building");
+      assertThat(cluster.summary("numbers").state()).isEqualTo("building");
       cluster.ask(fresh, node -> node.cluster().resume());
       var stale = cluster.send(fresh, client -> client.findStale(BY_NUMBER, Search.all()));
 
@@ -191,7 +215,7 @@ class ViewScenariosTest {
   }
 
   @Test
-  void remoteClient_searches_onlyWithTheFunctionOfTheView() {
+  void remoteClient_searches_ifItHasTheFunctionOfTheView() {
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
       cluster.fill(4);
       var settings =
@@ -211,7 +235,7 @@ class ViewScenariosTest {
   }
 
   @Test
-  void throwingFunction_stopsOnlyItsView_andThePurgeEmptiesIt() {
+  void throwingFunction_stopsOnlyItsView_untilItIsCorrected() {
     var fussy = view("fussy", value -> value.contains("13") ? null : termsOf(value));
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER, fussy).start()) {
       cluster.fill(2);
@@ -274,7 +298,7 @@ class ViewScenariosTest {
   }
 
   @Test
-  void whenCaughtUp_isAnswered_onlyOnceTheDatabaseHasTheWrites() {
+  void projection_isNotCaughtUp_untilTheDatabaseHasTheWrites() {
     try (var cluster = new ViewCluster(1, 1).start()) {
       cluster.fill(4);
       var database = new Database(cluster);

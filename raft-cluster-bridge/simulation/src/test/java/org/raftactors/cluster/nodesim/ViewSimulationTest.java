@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.nodesim.ViewCluster.BY_NUMBER;
 
+import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,6 @@ import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
-import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -37,6 +37,7 @@ import org.raftactors.planted.PlantedBug;
 import org.raftactors.planted.Switches;
 import org.raftactors.state.Search;
 import org.raftactors.state.ViewPage;
+import org.slf4j.LoggerFactory;
 
 /**
  * Searches a view during storms of faults, splits, merges and rebuilds. In each answer, each row
@@ -72,7 +73,7 @@ class ViewSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void search_seesAcknowledgedWrites_amidFaults(long seed) {
+  void search_seesAcknowledgedWrites_whileFaultsStrike(long seed) {
     Map<String, Long> counters = play(seed);
 
     assertThat(counters.get("search answered")).as(counters.toString()).isGreaterThan(50);
@@ -97,11 +98,25 @@ class ViewSimulationTest {
     }
 
     private static boolean isFound(PlantedBug bug, long seed) {
+      return Switches.with(List.of(bug.name()), () -> verdictOf(bug, seed))
+          .outcome()
+          .contains(bug.breaks());
+    }
+
+    private static String verdictOf(PlantedBug bug, long seed) {
       try {
-        var unused = Switches.with(List.of(bug.name()), () -> play(seed));
-        return false;
-      } catch (Violation found) {
-        return found.getMessage().contains(bug.breaks());
+        if (bug.values("with").isEmpty()) {
+          play(seed);
+        } else {
+          ViewScenariosTest.class
+              .getDeclaredMethod(bug.values("with").getFirst())
+              .invoke(new ViewScenariosTest());
+        }
+        return "";
+      } catch (AssertionError | ReflectiveOperationException e) {
+        String verdict = String.valueOf(e instanceof InvocationTargetException ? e.getCause() : e);
+        LoggerFactory.getLogger(BugsLeft.class).warn("{}, seed {}: {}", bug, seed, verdict);
+        return verdict;
       }
     }
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +43,19 @@ public final class CatchingUp {
     var result = new CompletableFuture<ReadResult<Done>>();
     var unused =
         wait.process
-            .completeOnTimeout(wait.end, null, within)
+            .orTimeout(wait.end, within)
             .whenComplete(
                 (done, failure) ->
-                    context.call(
-                        () ->
-                            failure != null
-                                ? result.completeExceptionally(failure)
-                                : result.complete(done != null ? done : wait.last.asReadResult())));
+                    context.run(
+                        () -> {
+                          if (failure == null) {
+                            result.complete(done);
+                          } else if (failure instanceof TimeoutException) {
+                            result.complete(wait.last.asReadResult());
+                          } else {
+                            result.completeExceptionally(failure);
+                          }
+                        }));
     wait.begin(within);
     return result;
   }
@@ -80,7 +86,7 @@ public final class CatchingUp {
   /** One wait, whose steps follow one another. */
   private final class Wait {
     final ProcessEnvironment process = frontier.logs.engine.process();
-    final CompletableFuture<@Nullable ReadResult<Done>> end = new CompletableFuture<>();
+    final CompletableFuture<ReadResult<Done>> end = new CompletableFuture<>();
     volatile Rejection last = expired("has not reached all acknowledged writes");
     private BackOff pauses = PAUSES;
 

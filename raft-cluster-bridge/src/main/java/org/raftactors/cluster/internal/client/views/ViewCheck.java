@@ -180,7 +180,7 @@ final class ViewCheck {
 
   /** Compares one page. Returns the cursor after it, or null unless it is known to agree. */
   private byte @Nullable [] compare(Status status, byte[] from) {
-    Set<List<ByteBuffer>> suspects = null;
+    Set<List<ByteBuffer>> suspects = Set.of();
     for (int round = 0; round < ROUNDS; round++) {
       if (!isFollowing(status)) {
         var unused = stored(status, from);
@@ -199,7 +199,9 @@ final class ViewCheck {
       }
       byte[] end = endOf(sample, page.result().next());
       Set<List<ByteBuffer>> missing = missing(page.result(), sample, end);
-      missing.retainAll(suspects == null ? Set.copyOf(missing) : suspects);
+      if (round > 0) {
+        missing.retainAll(suspects);
+      }
       if (missing.isEmpty()) {
         return end;
       }

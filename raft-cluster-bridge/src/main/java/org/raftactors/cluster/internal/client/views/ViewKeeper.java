@@ -1,6 +1,7 @@
 package org.raftactors.cluster.internal.client.views;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.Done;
@@ -13,7 +14,6 @@ import org.raftactors.cluster.internal.client.views.ViewMessages.Reset;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Status;
 import org.raftactors.cluster.internal.client.views.ViewMessages.StatusOf;
 import org.raftactors.internal.support.monitoring.ProjectionDelays;
-import org.raftactors.internal.support.process.Stages;
 
 /**
  * Lets a node run one view whenever it is that node's turn. During a deployment, the nodes differ
@@ -71,7 +71,7 @@ final class ViewKeeper {
         report(own == null ? watch() : renew(own));
       } catch (CompletionException e) {
         lastBeat = -1; // The holder may not have reached the table either.
-        report(String.valueOf(Stages.cause(e).getMessage()), false);
+        report(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), false);
       }
       try {
         var unused = views.process.await(stop, TICK);
