@@ -139,7 +139,7 @@ class ApiBoundaryTest {
             .toList();
 
     assertThat(overview)
-        .hasSize(21)
+        .hasSize(22)
         .isEqualTo(concepts)
         .isSubsetOf(ApiList.types().stream().map(Source::name).toList());
   }

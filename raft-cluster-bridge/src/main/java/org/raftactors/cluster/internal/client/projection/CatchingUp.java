@@ -7,12 +7,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.internal.support.pekko.OwnActors;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.internal.support.util.BackOff;
@@ -63,7 +63,7 @@ public final class CatchingUp {
   private synchronized CompletableFuture<Reach> load() {
     if (loading == null || loading.isDone()) {
       var system = frontier.system();
-      Executor threads = system.dispatchers().lookup(DispatcherSelector.blocking());
+      Executor threads = OwnActors.blocking(system);
       var offset = new CompletableFuture<String>();
       loading = offset.thenCombine(marks(), Reach::new);
       Tracing.get(system).outsideRequests(threads).execute(() -> Runner.call(target::load, offset));

@@ -65,9 +65,12 @@ public final class ClientLogs implements ProjectedLogs {
     return host.keys();
   }
 
-  /** Tells whether the process's map has a named application. */
-  public boolean hasApplication(String name) {
-    return cluster.map().partitions().applications().containsKey(name);
+  /** Tells whether the cluster is known to lack a named application. The own map may be old. */
+  public CompletionStage<Boolean> lacksApplication(String name) {
+    var map = cluster.map();
+    return map.partitions().applications().containsKey(name) || !engine.isStarted()
+        ? completedStage(false)
+        : isNewest(new Lineage(map, this::covers, false));
   }
 
   /** Returns the one partition whose leader runs a projection, by the node's own map. */

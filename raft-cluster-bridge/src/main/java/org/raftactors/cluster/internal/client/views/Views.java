@@ -144,10 +144,12 @@ public final class Views {
             });
   }
 
-  private CompletableFuture<List<String>> names() {
-    if (!logs.hasApplication(ApplicationPart.VIEWS)) {
-      return CompletableFuture.completedFuture(List.of());
-    }
+  private CompletionStage<List<String>> names() {
+    return logs.lacksApplication(ApplicationPart.VIEWS)
+        .thenCompose(lacks -> lacks ? CompletableFuture.completedFuture(List.of()) : storedNames());
+  }
+
+  private CompletableFuture<List<String>> storedNames() {
     return read(new Names(""))
         .thenApply(all -> all.items().stream().map(it -> new String(it.name(), UTF_8)))
         .thenApply(names -> names.sorted().toList());
@@ -207,7 +209,7 @@ public final class Views {
    * @return the obstacle, or an empty text
    */
   public String catchUpOrClear() {
-    for (String name : process.join(names())) {
+    for (String name : process.join(storedNames())) {
       if (!(process.join(frontier.take(DEADLINE))
           instanceof ReadResult.Answered<List<Token>>(var tokens, _))) {
         return "a partition does not say how far its log is, or the cluster is held";
