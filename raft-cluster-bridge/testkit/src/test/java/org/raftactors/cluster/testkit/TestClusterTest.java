@@ -107,7 +107,7 @@ class TestClusterTest {
     Map<NodeId, Integer> roster = Map.of(N1, FreePorts.one(), new NodeId("n2"), FreePorts.one());
     TestNode alone = new TestNode(N1, roster, directory.resolve("n1"), ConfigFactory.empty());
     try {
-      alone.start(system -> Journal.APPLICATION, system -> List.of(), () -> {});
+      alone.start(system -> Journal.APPLICATION, system -> List.of(), List.of(), () -> {});
       Waiting waiting = new Waiting(Duration.ofMillis(1), List.of(alone));
       assertThatThrownBy(() -> waiting.until("a leader", Optional::empty))
           .hasMessageContaining("Waited 1 ms in vain for a leader.")

@@ -2,6 +2,7 @@ package org.raftactors.cluster.internal.client.views;
 
 import static org.raftactors.cluster.internal.client.views.ViewMessages.NONE;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -37,6 +38,13 @@ final class ViewWriter
     implements OffsetStore<ViewWriter.Batch>, RaftProjection.RowHandler<ViewWriter.Batch> {
   private static final int PART_BYTES = 512 << 10;
   private static final int LONGEST_KEY = 200;
+
+  // Under many writes, a pause makes the next batch larger, and so leaves the processors to those
+  // writes. A small batch means that there is no need, and a large one that the view is behind.
+  private static final int BUSY_ROWS = 32;
+  private static final int LARGE_ROWS = 500;
+  private static final Duration GATHERING = Duration.ofMillis(10);
+
   private static final byte[] AFTER_ALL_PLACES = HexFormat.of().parseHex("ff".repeat(9));
 
   /** The changes of one commit, by their places. A row counts for more than a deleted range. */
@@ -93,6 +101,9 @@ final class ViewWriter
       stored = answer.status().content();
       rest = rest.subList(answer.done(), rest.size());
     } while (stored.partial());
+    if (cursor.length == 0 && batch.rows.size() >= BUSY_ROWS && batch.rows.size() < LARGE_ROWS) {
+      views.process.sleep(GATHERING);
+    }
     return true;
   }
 
