@@ -52,6 +52,7 @@ import org.raftactors.internal.commands.backup.BackupFile;
 import org.raftactors.internal.commands.calls.attempts.Attempts;
 import org.raftactors.internal.commands.calls.attempts.KindStatus;
 import org.raftactors.internal.core.step.StepBound;
+import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -223,7 +224,7 @@ class StoredCallsTest {
         awaitGot(client(cluster), Map.of("d", "late"));
         await().atMost(CEILING).until(() -> heldCalls(cluster.system(node)) == pending.size());
         assertThat(requestsById).as(file).isEmpty();
-        assertThat(cluster.node(node).cluster().level()).as(file).isEqualTo(8);
+        assertThat(cluster.node(node).cluster().level()).as(file).isEqualTo(FormatLevel.NEWEST);
         assertThat(isAccepted(cluster.node(node).cluster().resume())).isTrue();
 
         awaitGot(client(cluster), Map.of("a", "plain", "b", "tried", "c", "", "ended", "before"));

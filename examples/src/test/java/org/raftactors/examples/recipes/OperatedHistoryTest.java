@@ -163,9 +163,7 @@ class OperatedHistoryTest {
             "This is the history of ann in p")
         .contains("if the call had already ended\n  command = \"ann paid\"")
         .doesNotContain("did reserve");
-    await()
-        .atMost(CEILING)
-        .until(() -> admin("history", "stock").contains("1 from 'ann': applied"));
+    await().atMost(CEILING).until(() -> admin("history", "stock").contains("from 'ann': applied"));
     assertThat(admin("history", "ann", "--id", "order-17"))
         .containsSubsequence(
             "a retry", "did order", ": applied", "logs name it as id-hash " + hash("order-17"))

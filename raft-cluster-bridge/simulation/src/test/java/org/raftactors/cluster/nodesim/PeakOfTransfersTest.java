@@ -27,6 +27,7 @@ import org.raftactors.cluster.nodesim.machine.Costs;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.state.Paths;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.state.DiskMachine;
@@ -100,6 +101,8 @@ class PeakOfTransfersTest {
       Map<String, Object> settings = new HashMap<>(Costs.SETTINGS);
       settings.put(StateDisk.SETTING, true);
       settings.put("raft-actors.node.partitions", partitions);
+      settings.put(
+          Paths.PERCENT, partitions == 1 ? 0 : 100); // One partition would have no letters.
       nodes = new SteeredCluster(3, settings, false);
       world = nodes.world;
       nodes.site.machines().forEach(this::install);
