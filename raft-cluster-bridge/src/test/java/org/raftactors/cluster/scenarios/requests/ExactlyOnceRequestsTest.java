@@ -160,7 +160,7 @@ class ExactlyOnceRequestsTest {
     Restore.restore(other.resolve("backup"), other.resolve("r"));
     try (RealCluster restored = new RealCluster(other, "r").through(via())) {
       RealCluster.Running node = restored.up("r", Tally.APPLICATION);
-      await().atMost(LONG).until(() -> node.node().cluster().level() == FormatLevel.BASE);
+      await().atMost(LONG).until(() -> node.node().cluster().level() == FormatLevel.NEWEST);
       assertThat(committed(node.client().proposeOnce("h", "h", RequestId.of("1", ""))))
           .isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");

@@ -106,7 +106,7 @@ class ExactlyOnceTest {
     start("n1");
     await("the level is known without a majority")
         .atMost(LONG)
-        .until(() -> cluster.get("n1").node().cluster().level() == FormatLevel.BASE);
+        .until(() -> cluster.get("n1").node().cluster().level() == FormatLevel.NEWEST);
     CompletionStage<ProposalResult<String>> waiting =
         at("n1").renewingSession().propose("a", "a", HOUR);
     cluster.down("n1");

@@ -74,6 +74,11 @@ public final class CodecCalls {
     }
   }
 
+  /** Returns the bytes of a row, with a {@link TextMark} if it is a {@code String}. */
+  public static byte[] markedRow(Codec<?> codec, byte[] encoded) {
+    return codec.equals(Codec.of(String.class)) ? TextMark.addTo(encoded) : encoded;
+  }
+
   private static boolean copiesBytes(Codec<?> codec) {
     return codec.equals(PlainCodecs.BYTES);
   }

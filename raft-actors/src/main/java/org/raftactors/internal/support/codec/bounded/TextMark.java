@@ -12,7 +12,7 @@ public final class TextMark {
   private TextMark() {}
 
   /** Returns the text with the mark before it. */
-  public static byte[] addTo(byte[] text) {
+  static byte[] addTo(byte[] text) {
     byte[] marked = new byte[1 + text.length];
     marked[0] = MARK;
     System.arraycopy(text, 0, marked, 1, text.length);

@@ -11,7 +11,6 @@ import org.raftactors.Codec;
 import org.raftactors.PlainCodecs;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
-import org.raftactors.internal.support.codec.bounded.TextMark;
 import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
@@ -20,8 +19,6 @@ import org.raftactors.state.internal.storage.Reader;
 
 /** The rows of one key during one call. */
 final class KeyRows implements Rows {
-
-  private static final Codec<String> DEFAULT_TEXT = Codec.of(String.class);
 
   private final Call call;
   private final String key;
@@ -51,8 +48,7 @@ final class KeyRows implements Rows {
     call.checkOwnKey(key);
     byte[] plain = unshared(codec, encode(codec, value));
     call.verify(check -> check.verify(codec, value, plain));
-    byte[] encoded =
-        codec.equals(DEFAULT_TEXT) && call.mayWriteNewestFormats() ? TextMark.addTo(plain) : plain;
+    byte[] encoded = call.mayWriteNewestFormats() ? CodecCalls.markedRow(codec, plain) : plain;
     call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
   }
