@@ -32,6 +32,9 @@ public final class SendWindows {
 
   private static final long FIRST = 2 * SMALLEST;
 
+  /** A target that is down can fill the heap's share, which must not stop other targets. */
+  private static final long ALWAYS_AFFORDED = 16 << 10;
+
   /** A delivery should take at most this time, beside one and a half times its way's latency. */
   private static final long GOAL = Duration.ofMillis(100).toNanos();
 
@@ -192,8 +195,10 @@ public final class SendWindows {
         latency = lastTook * 3 / 4;
         lateAlone = 0;
       }
-      if (fitting < weight || isHeapShort) {
-        size = Math.max(SMALLEST, isHeapShort ? size / 2 : Math.clamp(fitting, size / 2, size));
+      if (fitting < weight) {
+        size = Math.max(SMALLEST, Math.clamp(fitting, size / 2, size));
+      } else if (isHeapShort && size > ALWAYS_AFFORDED) {
+        size /= 2;
       } else {
         size = Math.clamp(Math.min(fitting, 2 * weight), size, Math.min(2 * size, LARGEST.get()));
       }

@@ -78,6 +78,17 @@ class SendWindowsTest {
   }
 
   @Test
+  void shortHeap_narrowsAWindowButLeavesItOpen() {
+    deliver(20, 1, 1);
+    for (int i = 0; i < 20; i++) {
+      window.delivering(Long.MAX_VALUE);
+      window.arrived(100, 100 * WEIGHT, true);
+    }
+
+    assertThat(deliver(1, 1, 1)).isBetween(40, 170);
+  }
+
+  @Test
   void backlog_leavesCallersAPartOfEachDelivery() {
     deliver(20, 1, 1);
     backlog = Integer.MAX_VALUE;

@@ -187,7 +187,7 @@ class PeakOfTransfersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6", "3, 12"})
+  @CsvSource({"1, 6", "3, 12", "8, 6"})
   void promisedWork_staysWithinASecond_duringAndAfterAPeak(
       int partitions, int millisOfFirstPartition) {
     try (Bank bank = new Bank(partitions)) {
