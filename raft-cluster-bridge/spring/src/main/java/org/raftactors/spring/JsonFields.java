@@ -54,6 +54,15 @@ final class JsonFields {
           OptionalInt.class,
           OptionalLong.class);
 
+  /** Java makes new components at each call, whose accessors are slow at their first use. */
+  private static final ClassValue<List<RecordComponent>> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> record) {
+          return List.of(record.getRecordComponents());
+        }
+      };
+
   private JsonFields() {}
 
   /** Refuses a missing component that is not optional, and a fraction for a whole number. */
@@ -106,7 +115,7 @@ final class JsonFields {
     } else if (value instanceof TemporalAccessor time && isFarNumber(time, json)) {
       throw refusal(path, "must be a text in ISO 8601, because " + json + " would mean " + time);
     } else if (value instanceof Record && json.isObject()) {
-      for (RecordComponent component : value.getClass().getRecordComponents()) {
+      for (RecordComponent component : COMPONENTS.get(value.getClass())) {
         checkComponent(path.isEmpty() ? "" : path + ".", value, component, json);
       }
     } else if (value.getClass().isArray() && json.isArray()) {

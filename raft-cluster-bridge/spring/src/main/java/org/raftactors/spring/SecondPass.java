@@ -4,7 +4,9 @@ import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.springframework.core.Ordered;
@@ -29,6 +31,9 @@ final class SecondPass implements HandlerMapping, Ordered {
 
   private static final HandlerInterceptor NONE = new HandlerInterceptor() {};
   private static final HttpRequestHandler NO_PAGE = (request, response) -> {};
+
+  /** The other mappings by a context and the time of its refresh, since sorting them is slow. */
+  private final Map<List<Object>, List<HandlerMapping>> mappings = new ConcurrentHashMap<>();
 
   /** Tells whether this dispatch only sends the result of a route that has begun a write. */
   static boolean answersWrite(HttpServletRequest request) {
@@ -65,8 +70,14 @@ final class SecondPass implements HandlerMapping, Ordered {
   /** Each of an application's dispatcher servlets can have a context with its own mappings. */
   private List<HandlerMapping> others(HttpServletRequest request) {
     var context = Objects.requireNonNull(RequestContextUtils.findWebApplicationContext(request));
-    var all = context.getBeanProvider(HandlerMapping.class).orderedStream();
-    return all.filter(it -> !equals(it)).toList();
+    return mappings.computeIfAbsent(
+        List.of(context, context.getStartupDate()),
+        any ->
+            context
+                .getBeanProvider(HandlerMapping.class)
+                .orderedStream()
+                .filter(it -> !equals(it))
+                .toList());
   }
 
   /** Ignores one interceptor's refusal. As in Spring, that interceptor gets no further calls. */
