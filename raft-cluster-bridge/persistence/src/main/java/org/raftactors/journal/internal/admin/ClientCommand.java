@@ -42,6 +42,7 @@ abstract class ClientCommand implements Callable<Boolean> {
       raft-actors.node { node-id = "", initial-nodes = [] }
       raft-actors.remote.shut-down-at-other-cluster = off
       raft-actors.admin.server.port = off
+      raft-actors.replication-link.enabled = off
       pekko { loglevel = WARNING, log-dead-letters = off, extensions = [] }
       pekko.actor { provider = remote, typed.extensions = [] }
       pekko.remote { warn-about-direct-use = off, warn-unsafe-watch-outside-cluster = off }
