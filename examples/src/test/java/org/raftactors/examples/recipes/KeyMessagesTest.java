@@ -515,6 +515,46 @@ class KeyMessagesTest {
   }
 
   @Test
+  void recordedKeys_takeNoWrite_untilTheirPairIsRepaired(@TempDir Path scratch) throws Exception {
+    start(
+        TestCluster.builderPerSystem(
+                system ->
+                    RaftApplication.of(Notes.CODECS, StateStore.get(system).recording(new Notes())))
+            .nodes(1));
+    cluster.await(client.proposeOnce(A + " put x y", RequestId.of("old", ""))).resultOrThrow();
+    Path backup =
+        unevenBackup(
+            cluster,
+            scratch,
+            () -> {
+              run(A + " send " + B + " note 1");
+              awaitNotes(B, A + ":1 ");
+            });
+    cluster.wipe(node);
+    Restore.restore(backup, cluster.directory(node));
+    for (int start = 0; start < 2; start++) {
+      cluster.start(node);
+      use(node);
+      assertThat(causeOfPlain(A + " note held")).isEqualTo(RejectCause.MESSAGES_DIFFER);
+      cluster.stop(node);
+    }
+    cluster.start(node);
+    use(node);
+
+    cluster.await(client.proposeOnce(A + " put x y", RequestId.of("old", ""))).resultOrThrow();
+    run(A2 + " send " + B + " note waits");
+    eventually(
+        () -> assertThat(cluster.await(operator().stalledPairs())).anyMatch(StalledPair::refused));
+    assertThat(notes(B)).isEqualTo(A + ":1 ");
+
+    admin(0, "redeliver", "1", "--from", A, "--to", B);
+    eventually(() -> assertThat(findings()).doesNotContain("messages-differ"));
+    run(A + " note free");
+    admin(0, "redeliver-refused");
+    awaitNotes(B, A + ":1 " + A2 + ":waits ");
+  }
+
+  @Test
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws Exception {
     start(1);
 

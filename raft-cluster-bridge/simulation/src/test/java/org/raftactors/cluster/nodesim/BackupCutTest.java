@@ -154,6 +154,22 @@ class BackupCutTest {
   }
 
   @Test
+  void manyPartitions_needOnePause() throws IOException {
+    cluster = new ApplicationCluster(3, Map.of());
+    cluster
+        .site
+        .machines()
+        .forEach(each -> each.settings().put("raft-actors.node.partitions", 200));
+    cluster.start();
+    write();
+    List<Long> pauses = pauses();
+
+    assertThat(writesIn(new Reading(cluster.node(1)).finish())).containsExactly(1);
+    assertThat(Duration.ofNanos(pauses.getLast() - pauses.getFirst()))
+        .isLessThan(Duration.ofMillis(10));
+  }
+
+  @Test
   void sleepingPartitions_areBackedUpByAllNodesAtOnce() throws IOException {
     start(3);
     cluster.pass(10);
