@@ -290,7 +290,6 @@ public final class Evaluation<C, R> {
       return aborted == null
           && clock.nanos() - began < DeliveryPace.LONGEST_NANOS
           && !applier.check.hold().rejects(message.to(), null)
-          && !applier.check.hold().rejects(message.to(), null)
           && applier.paths.isDirect();
     }
 
