@@ -25,6 +25,7 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.state.MachineTestKit;
@@ -151,6 +152,23 @@ class ViewScenariosTest {
 
       assertThat(cluster.firstAnswer(fresh, BY_NUMBER)).isEqualTo("k0 k2 k3");
       assertThat(textOf(cluster.answer(stale))).isIn("k0 k2 k3", "view-building");
+    }
+  }
+
+  @Test
+  void recoveredView_isRebuilt_afterTheLossOfAMajority() throws IOException {
+    try (var cluster = new ViewCluster(1, 2, BY_NUMBER).start()) {
+      cluster.fill(4);
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo(FOUR);
+      cluster.node(1).kill();
+      cluster.node(2).retire();
+      new Recovering(cluster.site, List.of(cluster.node(1)), cluster.world.random("operator"))
+          .recover();
+      cluster.start().write("k1 erase");
+
+      cluster.ask(cluster.any(), node -> node.cluster().resume());
+
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo("k0 k2 k3");
     }
   }
 

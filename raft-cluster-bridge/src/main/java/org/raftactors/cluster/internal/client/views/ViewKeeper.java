@@ -3,7 +3,6 @@ package org.raftactors.cluster.internal.client.views;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftProjection;
@@ -69,7 +68,7 @@ final class ViewKeeper {
       try {
         Run own = run;
         report(own == null ? watch() : renew(own));
-      } catch (CompletionException e) {
+      } catch (RuntimeException e) {
         lastBeat = -1; // The holder may not have reached the table either.
         report(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), false);
       }
