@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
-import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.cluster.internal.client.projection.Reach;
@@ -41,6 +40,10 @@ import org.raftactors.state.internal.views.Entries;
 final class ViewSearch<V> {
   /** A search waits for a view with fewer rows to be built, because that will not take long. */
   private static final int FEW_ROWS = 10_000;
+
+  /** A search that waited for room in its own process would make these bounds useless. */
+  private static final List<RejectCause> OWN_BOUNDS =
+      List.of(RejectCause.CLIENT_FULL, RejectCause.PARTITION_BACKLOG, RejectCause.TOO_MANY_WAITS);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -195,7 +198,7 @@ final class ViewSearch<V> {
   private void refused(Rejection no) {
     if (no.cause().equals(RejectCause.APPLICATION_MISSING)) {
       reject(rejected(RejectCause.VIEW_BUILDING, Views.ABSENT));
-    } else if (!no.retryCanHelp() || no.reason() == RejectReason.OVERLOADED) {
+    } else if (!no.retryCanHelp() || OWN_BOUNDS.contains(no.cause())) {
       reject(no);
     } else {
       reason = reason != null && isOver() ? reason : no;
