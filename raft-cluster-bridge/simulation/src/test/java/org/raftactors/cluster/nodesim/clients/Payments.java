@@ -44,6 +44,7 @@ public final class Payments {
   private final Backups backups;
   private final Money money;
   private final RandomGenerator random;
+  private final RandomGenerator ofBusyPairs;
   private final PairOperator operator;
   private final Optional<LateRetries> retries;
   private final Optional<Reminders> reminders;
@@ -62,6 +63,7 @@ public final class Payments {
     this.backups = backups;
     this.money = calls.chronicle.money();
     this.random = calls.world.random("payments of " + calls.chronicle.cluster());
+    this.ofBusyPairs = calls.world.random("busy pairs of " + calls.chronicle.cluster());
     this.mainAccounts =
         Recording.isIn(site.shape().settings()) ? Bank.MAIN_ACCOUNTS : Bank.ACCOUNTS;
     this.hasSecond = SecondLedger.isIn(site.shape().settings());
@@ -112,7 +114,26 @@ public final class Payments {
     } else if (loading && random.nextInt(4) == 0) {
       operator.look();
     }
+    if (loading && reminders.isPresent() && ofBusyPairs.nextInt(15) == 0) {
+      keepAPairBusy();
+    }
     request();
+  }
+
+  /** Lets the messages of one pair meet in a round, and meet the letters of earlier rounds. */
+  private void keepAPairBusy() {
+    String from = Bank.ACCOUNTS.get(ofBusyPairs.nextInt(1, Bank.ACCOUNTS.size()));
+    String to = Bank.ACCOUNTS.get(ofBusyPairs.nextInt(Bank.ACCOUNTS.size()));
+    for (int left = 10; left > 0; left--) {
+      calls.world.after(
+          ofBusyPairs.nextLong(Duration.ofMillis(20).toNanos()),
+          () -> {
+            Caller at = loading ? calls.anyCaller() : null;
+            if (at != null) {
+              calls.watch(send(at, new Order(from, Kind.PAY, newId(), 0, to)));
+            }
+          });
+    }
   }
 
   /** Makes many requests around another step, and perhaps no further request in this storm. */
