@@ -164,7 +164,7 @@ public final class TestClusterBuilder {
   }
 
   /**
-   * Starts the nodes and waits until all are ready. A failed start leaves nothing running.
+   * Starts the nodes and waits until all are ready, and have formed their Pekko cluster. A failed start leaves nothing running.
    *
    * @return the cluster, which the caller must close
    */
@@ -174,6 +174,7 @@ public final class TestClusterBuilder {
       cluster.createNodes(nodes, settings, nodeSettings);
       cluster.nodes().forEach(cluster::start);
       cluster.awaitReady();
+      cluster.waiting().untilPekkoClusterIsFormed();
       return cluster;
     } catch (RuntimeException | Error e) {
       try {

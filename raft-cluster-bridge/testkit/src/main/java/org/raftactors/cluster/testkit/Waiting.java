@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeStatus;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.internal.runtime.explain.Explanation;
 
@@ -56,6 +57,22 @@ final class Waiting {
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
+  }
+
+  /**
+   * Nodes are ready before that. If a fault interrupts the forming, a node may end in order to join
+   * again, and a test has no supervisor that restarts it.
+   */
+  void untilPekkoClusterIsFormed() {
+    until(
+        "the forming of the Pekko cluster",
+        () -> Optional.of(nodes).filter(all -> all.stream().allMatch(Waiting::hasFormed)));
+  }
+
+  private static boolean hasFormed(TestNode node) {
+    TestNode.Run run = node.run();
+    return !run.system().settings().config().getBoolean("raft-actors.node.form-cluster")
+        || run.node().nodes().stream().allMatch(NodeStatus::reachable);
   }
 
   boolean isReady(TestNode node) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.NodeStatus;
 import org.raftactors.testkit.internal.ports.FreePorts;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,10 @@ class TestClusterTest {
   void cluster_survivesACutARestartAndALostDisk() {
     Path directory;
     try (TestCluster cluster = builder().start()) {
+      assertThat(cluster.nodes())
+          .flatMap(id -> cluster.node(id).nodes())
+          .hasSize(9)
+          .allMatch(NodeStatus::reachable);
       NodeId first = cluster.leaderOf("key");
       directory = cluster.directory(first);
       cluster.cut(first);
