@@ -69,7 +69,7 @@ def write_javadoc(modules):
 def menu():
     """Returns the lines of the menu, and the pages that it names."""
     lines, pages = ["[Raft Actors](README.md)", f"[Manual]({INDEX})"], [Path("README.md"), INDEX]
-    for part, title, target in re.findall(r"^## (.*)$|^\| \[(.*?)\]\((.*?)\)", INDEX.read_text("utf-8"), re.MULTILINE):
+    for part, title, target in re.findall(r"^## (.*)$|^- \[(.*?)\]\((.*?)\)", INDEX.read_text("utf-8"), re.MULTILINE):
         if part:
             lines.append(f"\n# {part}\n")
         else:

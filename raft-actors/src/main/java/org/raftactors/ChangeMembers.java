@@ -14,6 +14,10 @@ import org.raftactors.internal.core.membership.Configuration;
  * then as voters. To shrink, ask for those who are to stay; then stop the others, and end them
  * ({@link RaftPartition#end}).
  *
+ * <p>A replica that stays a learner is a read-only replica, which takes expensive {@link Read}s off
+ * the voters. It has the whole state, never votes or leads, and no write waits for it. It rejects a
+ * linearizable read if it reaches no leader with a majority.
+ *
  * <p>Not for the partitions of a {@code RaftNode}, which goes by the map of its cluster.
  *
  * <p>Give a new replica an id that is higher than every id that the partition has had. The request

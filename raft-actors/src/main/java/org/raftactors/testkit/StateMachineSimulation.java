@@ -54,6 +54,11 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * with fewer operations and faults. If a second run of the seed does not fail, the message says so.
  * The state machine then depends on something outside the simulation, such as identity hash codes.
  *
+ * <p>The replicas log the injected faults. With Logback, only a failing run prints their last 100
+ * warnings and errors. With another backend, switch off the loggers {@code org.raftactors.actor},
+ * {@code org.raftactors.internal}, {@code org.raftactors.state}, {@code
+ * org.apache.pekko.persistence.typed} and {@code org.apache.pekko.actor.SupervisorStrategy}.
+ *
  * <p>{@code DiskSimulation.recording} describes how a simulation that records differs from this.
  *
  * @param <C> commands

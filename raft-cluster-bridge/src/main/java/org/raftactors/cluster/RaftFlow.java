@@ -135,13 +135,10 @@ public final class RaftFlow<C, R> {
    * <p>The flow renews the ids of the commands that it holds, however long it waits for room or for
    * demand. Unless this client is paused or cut off from the partition, an id therefore lasts for
    * at least half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command
-   * is emitted or the stream ends. Renewals need format level 5, to which the flow raises the
-   * cluster once all nodes read it. Below that level, and in a {@link RaftGroup} that does not
-   * record, the time to live counts from the moment at which the command was first applied. The
-   * flow logs a warning when it has held an id for about half of its time to live without a
-   * renewal. Each restart that reaches a command renews its id. After a command has failed, the
-   * flow therefore reads its source for another second before it fails, and sends none of those
-   * commands.
+   * is emitted or the stream ends. The flow logs a warning when it has held an id for about half of
+   * its time to live without a renewal. Each restart that reaches a command renews its id. After a
+   * command has failed, the flow therefore reads its source for another second before it fails, and
+   * sends none of those commands.
    *
    * <p>Without recording, the room for ids limits the lasting rate. With the defaults, a partition
    * takes about 430 commands a second, and so does a whole node for each 256 MiB of its heap. The

@@ -14,12 +14,31 @@ import org.raftactors.cluster.WebRequest;
  * these methods, and {@link WebCallers} describes their statuses, deadlines and limits.
  *
  * <p>A request gets a status below 400, other than 202, only if all writes that it has begun here
- * are committed. If its controller claims success earlier or regardless, the caller gets 500.
+ * are committed. If its controller claims success earlier or regardless, the caller gets 500. That
+ * check does not cover reads, the {@code RaftClient}, or a response whose body was opened before
+ * the write. A functional route must copy the reply's status itself. A {@code ProposalResult} or
+ * {@code ReadResult} that a controller returns gets the usual statuses, too.
  *
  * <p>An id belongs to the request's principal, so the ids of two signed-in callers are separate.
  *
  * <p>The methods find the request by their thread. In a later stage, use the result of {@link
  * #forRequest}. Functions and conditions run on the client's threads, and must not block.
+ *
+ * <p>A controller that has this class or a {@code RaftClient} as a field refuses these bodies,
+ * before any {@code ExceptionHandler}. The application's mapper decides about unknown fields.
+ *
+ * <ul>
+ *   <li>Invalid JSON, a repeated field, a number that is not finite, an enum's position, and an
+ *       exception of the record's constructor get 400. So does a missing field of a record, unless
+ *       it is {@code Optional} or {@code Nullable}.
+ *   <li>A record in another format than JSON in UTF-8 gets 415.
+ *   <li>A body above {@code raft-actors.spring.max-body-bytes} gets 413.
+ * </ul>
+ *
+ * <p>Spring runs filters and interceptors again when the stage completes. After a write, neither
+ * Spring Security nor an interceptor can refuse that pass, and the user stays signed in. Let a rate
+ * limit count only the dispatcher type {@code REQUEST}, and let no other servlet filter refuse the
+ * type {@code ASYNC}.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -140,7 +159,7 @@ public final class RaftHttp<C, Q, R> {
    *
    * @param query the query
    * @param condition tests each result
-   * @param longest the longest wait, which Spring's asynchronous timeout can shorten
+   * @param longest the longest wait, which {@code spring.mvc.async.request-timeout} can shorten
    * @param ofResult answers the result that has met the condition
    * @return the reply
    */

@@ -22,6 +22,17 @@ import org.raftactors.internal.support.process.TestClock;
  *
  * <p>It works with and without Pekko's {@code ManualTime}. A method that waits does so in real
  * time, and throws an {@link AssertionError} after a minute.
+ *
+ * <p>With {@code ManualTime}, log time begins at the time of day, and only {@code timePasses} moves
+ * it. Scheduled commands, the lives of request ids, the limit of {@code readWhen}, the timeouts and
+ * retries of calls, and the timers of streams and projections all follow it. A request's deadline
+ * counts both real time and the test's time. In the data of an earlier testkit, log time stands
+ * still until the new clock has caught up.
+ *
+ * <p>{@code timePasses} waits for the group's writes, messages and elections, unless a majority is
+ * stopped or cut off. It waits up to two real seconds for a call's handler, and not at all for your
+ * own actors. While a call is pending, it stops at each second, so test days of retries with {@code
+ * MachineTestKit}.
  */
 public final class GroupTestKit {
 

@@ -164,7 +164,8 @@ public final class TestClusterBuilder {
   }
 
   /**
-   * Starts the nodes and waits until all are ready, and have formed their Pekko cluster. A failed start leaves nothing running.
+   * Starts the nodes and waits until all are ready, and have formed their Pekko cluster. A failed
+   * start leaves nothing running.
    *
    * @return the cluster, which the caller must close
    */
