@@ -1,6 +1,8 @@
 # The key-value service. From the root of the project:
 #   mvn -B -Dmaven.test.skip clean package
 #   docker build -f examples/kubernetes/Dockerfile -t raft-actors-kv .
+# Outside this image, kv-node uses the class archive of "mvn package -Plong -DskipTests", as long as
+# the Java installation and the project's path stay the same.
 FROM eclipse-temurin:25-jre
 COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/

@@ -1,4 +1,7 @@
-# The key-value service on three pods. src-docs/deploying.md has the secrets and the first start.
+# The key-value service on three pods. src-docs/platforms.md has the secrets and the first start.
+# Follow its steps with kv for app, KV_BOOTSTRAP for RAFT_BOOTSTRAP, and "kubectl exec kv-0 --
+# kv-admin" for admin. The pods need no files, and get new node ids from KV_GENERATIONS. A pod that
+# joins needs the cluster's id in KV_CLUSTER_ID. Clients connect to https://kv.shop.svc:8081.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,5 +1,5 @@
 # The JVM options for a node under load, as the arrays "memory" and "compiler"; not a program of its own.
-# kv-node and the benchmark's comparisons use them, and src-docs/deploying.md recommends them.
+# kv-node and the benchmark's comparisons use them, and the starter project has the same in its jvm.options.
 # They only tune a node. What every node needs is in examples/deploy/jvm.options and examples/deploy/jvm.env.
 
 # The parallel collector suits this small heap on few processors. With a thousand busy partitions it gives more

@@ -1,4 +1,15 @@
 # Changes the manifests for an application with the journal. A line in kustomization.yaml switches it on.
+#
+# Use your own image, whose application.conf includes raft-persistence.conf, and name your actor
+# system below. Run org.raftactors.journal.JournalAdmin in place of AdminTool. The nodes form the
+# Pekko cluster, so the pods must not start Cluster Bootstrap. Keep your split brain resolver. A
+# guest without the journal uses this file, too, but removes the variable RAFT_ADMIN.
+#
+# The first start begins an empty journal. If your application already has data, import it before
+# any entity runs, as src-docs/journal-import.md says. That is not tested with these manifests. For
+# the first start, use an image whose program only creates the actor system. The pod that runs the
+# import needs the label app-member=true and a client's certificate. After the last run, scale the
+# StatefulSet to 0, and apply the manifests with your application's image.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# The starter project on three pods, each with a node. src-docs/deploying.md has the image, the
+# The starter project on three pods, each with a node. src-docs/platforms.md has the image, the
 # secrets and the first start. The comments that begin with "Yours" mark what you have to set.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

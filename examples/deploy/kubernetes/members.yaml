@@ -1,6 +1,18 @@
 # Further members of an application with the journal, from the same image, but without a node and
 # without a disk. They read member.conf of journal.yaml.
 # Set their number with "kubectl scale", or with an autoscaler.
+#
+# 1. In another directory, create a certificate as for the first start, but with the names
+#    DNS:app.shop.svc and URI:urn:raft-actors:node:member. Store it with ca.crt and ca.crl as the
+#    secret app-member-tls.
+# 2. Edit the places with the comment "Yours", and add this file to kustomization.yaml. Put your
+#    roles into member.conf, and mode-of-nodes if the nodes use the mode beside. Write the cluster's
+#    id into join.conf of settings.yaml.
+# 3. Apply the manifests, and run: kubectl scale deployment app-members --replicas 3
+#
+# Applying a new image restarts these members at once. After a change of the settings, run "kubectl
+# rollout restart deployment app-members". Before a recovery or a restore, scale them to 0, so that
+# no projection runs while you reset it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,6 @@
 # Each container reads the file with the name of its pod, which includes application.conf.
+# It replaces the project's node ids, addresses and directories, and keeps its other settings. If
+# your CA publishes no revocation list, remove tls.crl.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,3 +1,9 @@
+# The pods meet the Pod Security Standard restricted. Any image can take the place of the starter's,
+# and keeps its own entry point. It needs java on its path, and raft-cluster-admin and
+# raft-cluster-metrics among its jars. If these are not in /app/lib, change CLASSPATH below. The
+# application must have an application.conf and obey -Dconfig.file, as ConfigFactory.load() does. It
+# runs as user 10001, and can write only to /tmp and to its volume. It must listen on port 8080 of
+# all addresses, so put your settings for that into service.conf of settings.yaml.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -53,6 +59,7 @@ spec:
             # Exists during the first start only, with RAFT_BOOTSTRAP=on.
             - configMapRef: {name: app-first-start, optional: true}
             # The credentials for the bucket of the backups, such as AWS_ACCESS_KEY_ID.
+            # For a web identity, give the pods a serviceAccountName instead.
             - secretRef: {name: app-backups, optional: true}
           env:
             - name: POD_NAME
@@ -99,6 +106,8 @@ spec:
             failureThreshold: 6
           # A pod is ready unless it is catching up, is cut off, or has a trouble of its own.
           # A partition without a leader does not count, because it would take all its pods out of service.
+          # If half of the pods are down, the service app has no endpoints, but the pods' own names
+          # keep working.
           readinessProbe:
             httpGet: {path: "/health/ready?ignore=leaderless", port: admin, scheme: HTTPS}
             periodSeconds: 5
@@ -130,6 +139,8 @@ spec:
         - name: settings
           configMap: {name: app}
         - name: tls
+          # All pods share one certificate, so each could pose as another. A CSI driver can issue
+          # one for each pod.
           secret: {secretName: app-tls, defaultMode: 0440}
         - name: tokens
           secret: {secretName: app-tokens, defaultMode: 0440}

@@ -1,4 +1,7 @@
 # Alerts for Raft Actors. Each cluster is one Prometheus job.
+# Adjust the thresholds for latency and lag to your load. If your service discovery sets its own
+# label node, add "honor_labels: true" to the job. With several clusters, add a rule such as
+# absent(raft_leaders{job="shop"}) for each, or no alert fires if its scrape job never works.
 # After a change: promtool test rules alerts-test.yml
 groups:
   - name: raft-actors

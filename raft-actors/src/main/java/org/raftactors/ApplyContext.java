@@ -67,6 +67,12 @@ public interface ApplyContext {
    * {@link RejectCause#CLOCK_LEAPT}, so that no delay ends early. Many commands can have the same
    * timestamp.
    *
+   * <p>This concerns leaps of more than two seconds. No timer fires meanwhile, and calls may pause.
+   * With recording, the rejection affects only tickets, commands that read this time or make a
+   * call, and the writes behind them. A client counts a leap of its own clock towards the ends of
+   * its open requests, which can then end early, as unknown or with a rejection that allows a
+   * retry.
+   *
    * @return in whole milliseconds
    */
   Instant timestamp();

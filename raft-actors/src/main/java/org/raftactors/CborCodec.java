@@ -249,6 +249,11 @@ public final class CborCodec<T> implements Codec<T> {
    * in pieces. If {@code equals} compares a part of a value by identity, as it does with an array,
    * the codec checks only that the value can be read. Dates keep their offset and zone.
    *
+   * <p>Older nodes refuse a field that they do not know. So give a new field the default {@code
+   * None} and {@code @JsonInclude(NON_ABSENT)}, and fill it only when all nodes run the new
+   * version. An {@code enum} of Scala 3 that has a case with parameters is refused, so use a sealed
+   * trait.
+   *
    * @param type the class, or the trait that several classes extend
    * @param <T> the values
    * @return the codec, to be made once and kept
@@ -285,6 +290,10 @@ public final class CborCodec<T> implements Codec<T> {
    *
    * <p>Fields of the type {@code Any} are refused. Dates, and the cost and limits of reading back,
    * are as with {@link #forScala(Class)}.
+   *
+   * <p>Older nodes refuse a field that they do not know. So give a new field the default null and
+   * {@code @get:JsonInclude(NON_NULL)}, and fill it only when all nodes run the new version. Value
+   * classes are supported, and a sealed type needs no list of its classes.
    *
    * @param type the class, or the sealed class or interface that several classes extend
    * @param <T> the values

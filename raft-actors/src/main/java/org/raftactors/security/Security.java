@@ -32,6 +32,10 @@ import org.raftactors.internal.support.security.NodeSecurity;
  * replication links are off unless they are switched on. Pekko 1.7.0 loops forever on a record that
  * is longer than TLS allows. The engines of {@link #httpsEngines()} check that length, and offer
  * TLS 1.2 and 1.3.
+ *
+ * <p>A node logs the reason for each refusal. For {@code refused-by-peer}, look in the other side's
+ * log. With {@code plain-text}, the other side does not use TLS, for example because an address in
+ * {@code RAFT_NODES} begins with {@code http://}.
  */
 public final class Security implements Extension {
 

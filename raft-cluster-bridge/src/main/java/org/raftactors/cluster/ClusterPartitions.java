@@ -88,6 +88,9 @@ import org.raftactors.internal.support.util.KeySpace;
  * irreversible, and the plan is given up if the room is not enough. The checks know neither the
  * space that a state machine needs for storage of its own, nor the free space of a custom {@code
  * snapshot-store}.
+ *
+ * <p>If a state machine's {@code split} or {@code merge} throws, all replicas of the partition stop
+ * until you deploy one that works. So test both in a simulation first.
  */
 public final class ClusterPartitions {
 

@@ -34,6 +34,11 @@ import org.raftactors.cluster.internal.map.system.ApplicationPart;
  *
  * <p>The cluster knows the application by its name alone. Immutable and thread-safe.
  *
+ * <p>A client that is made from codecs alone addresses the main application, and is refused if
+ * those codecs fit a named application. {@link RaftRemote#mainClient} then reaches the main
+ * application. A node that is gone for good delays the creation of the partitions until it is
+ * replaced.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

@@ -97,6 +97,10 @@ public final class RaftCluster {
    * pairs whose target has refused a message, and the pairs that an {@linkplain #auditPairs audit}
    * on this node has found. After a restore or a recovery, the list waits for the node's audit.
    *
+   * <p>A leader retries refused messages every minute, and a new leader does so at once. While
+   * retries fail, a partition tries at most 150 pairs a minute, so a few fixed pairs among
+   * thousands of failing ones can wait for hours. A result that declines a command is no refusal.
+   *
    * @return about 10,000 pairs at most, while {@link #pageOfStalledPairs} reaches all of them;
    *     fails if a partition does not answer
    */
@@ -123,6 +127,16 @@ public final class RaftCluster {
    * Compares the numbers of all pairs of keys that have ever exchanged a message, by {@code
    * Rows.send} or by an {@code Outbox} whose relay runs on this node. Requests go on meanwhile. In
    * a cluster that a restore or a recovery has made, each node does this by itself after its start.
+   *
+   * <p>Until that first audit has ended, the node rejects all writes as {@code messages-unaudited},
+   * which clients retry. Both keys of a pair whose numbers differ then reject commands as {@code
+   * messages-differ}, and their scheduled commands and incoming messages wait. That holds for a
+   * plain {@code propose} only with {@code Codecs.withKeys}, and not for the keys of an outbox. The
+   * numbers of a pair that was idle for days may have begun again at 1, so check both keys.
+   *
+   * <p>A backup is uneven if it was written with {@code --uneven}, or before the last node of
+   * release 0.8.0 was upgraded. Only after its restore, a restore with {@code
+   * --accept-other-writes} or a recovery do old messages need a confirmation.
    *
    * @return as {@link #stalledPairs} afterwards; also fails if partitions are split or merged
    *     meanwhile
@@ -209,6 +223,10 @@ public final class RaftCluster {
    * Lists examples of the pairs whose messages have waited for ten seconds. A key whose scheduled
    * command has been due for that long is listed as a pair with itself.
    *
+   * <p>While the messages of scheduled commands pile up for a busy key, the partition's other due
+   * commands wait, which leaves room for callers. They do not wait for a target that has taken no
+   * message for ten seconds.
+   *
    * @return up to 16 pairs from each node; fails if one of their partitions does not answer
    */
   public CompletionStage<List<StalledPair>> latePairs() {
@@ -240,6 +258,23 @@ public final class RaftCluster {
   /**
    * Lets the commands of a suspended key run again. The finding {@code key-suspended} names such
    * keys. Their waiting messages, scheduled commands and timers follow within about a minute.
+   *
+   * <p>The leader aborts a command by interrupting its thread, after which each use of its rows
+   * throws. If the command ends, the key resumes after a minute. That time doubles up to 64 minutes
+   * if the key is suspended again within an hour. If the command never ends, the leader hands over,
+   * and the key stays suspended. A suspension has these limits:
+   *
+   * <ul>
+   *   <li>It needs a node, and {@code Codecs.withKeys} for a caller's command. Otherwise the
+   *       command only fails as {@code command-failed}, and each retry holds up the partition
+   *       again.
+   *   <li>It does not cover an exhausted heap, a query or a codec that hangs, or commands that stay
+   *       just below the limit.
+   *   <li>A command that spends over a third of its time in reads of 2 ms or more looks like a slow
+   *       disk. A short {@code command-timeout} tolerates more.
+   *   <li>A bug that hits all keys pauses the partition once for each key.
+   *   <li>If the leader changes before the suspension is committed, the command runs once more.
+   * </ul>
    *
    * @param partition the partition of the finding
    * @param key the suspended key

@@ -252,6 +252,24 @@ public final class RaftNode implements Extension {
   /**
    * Starts the node. Call it once. It succeeds even if the factory throws: see {@link #health}.
    *
+   * <p>A later start takes up to 6 s longer if another node is down. A replica whose write waits
+   * meanwhile may restart, and log that its journal has not answered. In rare cases, a majority of
+   * the nodes is not enough:
+   *
+   * <ul>
+   *   <li>A node that has crashed during a move may wait for the node that the voter came from.
+   *   <li>A node that was away for {@code repair-after} may have lost its copy of the cluster map,
+   *       and waits for the leader of the system partition. This concerns nodes that have joined
+   *       later, and all nodes of a recovered or restored cluster. Its earlier replicas run as soon
+   *       as another node has given it the map.
+   *   <li>A node that stopped seconds after a change of the map starts with the earlier map. If the
+   *       system partition has no leader, it fetches the later map after about 10 s, but creates no
+   *       new replica until there is one.
+   *   <li>A replica that may have lost its last write in a power cut votes only once it has seen
+   *       the logs of all other voters. That is normally not needed if its leader has kept running,
+   *       unless an election or a move of that leader's replica was under way.
+   * </ul>
+   *
    * @param application state machine and codecs, the same on every node
    * @param <C> commands
    * @param <Q> queries
@@ -356,6 +374,11 @@ public final class RaftNode implements Extension {
    * about 30 s, and the node's clients are closed. That replica keeps its state machine and its
    * files until the call returns. You can terminate the actor system meanwhile, or call this method
    * again to wait longer.
+   *
+   * <p>A recorded command is aborted. If your code does not return, the node goes on without
+   * closing that state machine, after a second for a recorded command, and otherwise after at most
+   * {@code apply-stall-timeout}. The state store then waits another 10 s. The thread remains, so
+   * end the process with a signal or {@code System.exit}.
    *
    * @return completes when everything has stopped; fails with a {@link
    *     java.util.concurrent.TimeoutException} that names the partitions which have not

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The actor system needs remoting and the same name as those of the nodes. It may be a member of
  * a Pekko cluster, but need not be. The nodes must be able to connect to its address. Its port may
- * be 0, which takes any free port, and it does not use the port of the replication links. Give it
- * the same {@code raft-actors.partition.max-entry-bytes} as the nodes; it warns if the values
+ * be 0, which takes any free port. It also listens for links, on the same setting as a node. Give
+ * it the same {@code raft-actors.partition.max-entry-bytes} as the nodes; it warns if the values
  * differ. A process is either a node or a client without a replica.
  *
  * <p>A node's host may be a DNS name, which must be the name in that node's {@code

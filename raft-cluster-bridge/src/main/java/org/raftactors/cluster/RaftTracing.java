@@ -34,6 +34,26 @@ import org.raftactors.internal.support.tracing.Tracing;
  *
  * <p>Install it whenever OpenTelemetry's Java agent runs. The agent passes a trace on with each
  * message of an actor, but one such message serves many requests.
+ *
+ * <p>There are three spans, and a failed one has the attribute {@code error.type}:
+ *
+ * <ul>
+ *   <li>{@code request Order}, of the kind {@code CLIENT}, covers a write with all its retries.
+ *   <li>{@code apply Order} covers one run at the leader before the commit, and has {@code
+ *       raft.partition}. It is a {@code SERVER} for a command, and a {@code CONSUMER} for a message
+ *       or an outcome.
+ *   <li>{@code call charge}, a {@code CONSUMER} with {@code raft.call.id}, covers one attempt of a
+ *       call.
+ * </ul>
+ *
+ * <p>The stage of a write or read completes in its caller's trace, and with its caller's MDC.
+ * Commands, queries and handlers begin with an empty MDC, and outside of any trace unless they have
+ * a span. A slow or failing exporter only loses spans, and spans are left out while a sampler is
+ * slow.
+ *
+ * <p>With recording, a trace follows messages and calls across failovers, for which each stores 25
+ * bytes. Reads, scheduled commands, deadlines, timers and tickets continue no trace. Baggage and
+ * {@code tracestate} stay at the client.
  */
 public final class RaftTracing {
 

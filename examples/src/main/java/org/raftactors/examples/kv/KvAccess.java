@@ -19,6 +19,9 @@ import org.raftactors.cluster.WebReply;
  * Checks the token of each request. Without a file of tokens, the keys are open to all callers
  * except foreign web pages, and so is the status on loopback. All other routes then need the local
  * token, as at the server for operators.
+ *
+ * <p>Without a file of tokens, it answers 403 to changes from foreign web pages, and on loopback to
+ * host names that are neither its own nor listed in {@code raft-actors.admin.host-names}.
  */
 final class KvAccess {
 

@@ -59,7 +59,7 @@ class RoutesPageTest {
       |---|---|
       | 400 | A parameter or the body is missing or wrong. The message says which. |
       | 401 | The request has no known access token. Nothing was done. |
-      | 403 | The token's role is too low, or the request came from a [foreign web page](security.md#tokens). Nothing was done. |
+      | 403 | The token's role is too low, or the request came from a foreign web page. Nothing was done. |
       | 503 | Nothing was done, or a health check has failed. A proxy may also answer 503, and then the outcome is unknown. |
       | 504 | It is unknown whether the request has taken effect. |
 
@@ -114,7 +114,7 @@ class RoutesPageTest {
 
       ## Transferring a leadership
 
-      The route answers when the transfer has ended. [Replicas and leaders](scaling.md#transferring-a-leadership) says
+      The route answers when the transfer has ended. [Replicas and leaders](scaling.md#leaders) says
       when it is refused. After a 503, ask another node. After a 504, send the request again.
 
       HEADER

@@ -146,6 +146,11 @@ public final class StateStore implements Extension, AutoCloseable {
    *
    * <p>Several applications of a node may each have a factory of the same store.
    *
+   * <p>A start normally reads a bounded part of the log. It may read all entries since the newest
+   * snapshot if the disk was short of room, if sessions, tickets and timers take more than 16 MiB
+   * with their results, or if the node stopped between a split or merge and the snapshot that
+   * follows it. That takes longer, but loses nothing.
+   *
    * @param machine runs the commands of all leaders, and the queries of all replicas
    * @param <C> commands
    * @param <Q> queries

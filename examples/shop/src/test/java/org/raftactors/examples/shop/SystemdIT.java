@@ -98,7 +98,7 @@ class SystemdIT {
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
     Matcher commands =
-        INSTALLATION.matcher(Files.readString(Path.of("../../src-docs/deploying.md")));
+        INSTALLATION.matcher(Files.readString(Path.of("../../src-docs/platforms.md")));
     assertThat(commands.find()).isTrue();
     String script =
         """

@@ -32,6 +32,9 @@ import org.raftactors.admin.internal.http.UnguardedRoutes;
  *
  * <p>For HTTPS with the node's certificate, use {@code Security.httpsEngines}. If you serve the
  * routes below a path, add that path to each address that you give to the command line.
+ *
+ * <p>Pekko HTTP logs malformed headers with their tokens. So set {@code illegal-header-warnings}
+ * and {@code error-logging-verbosity} to {@code off} in {@code pekko.http.server.parsing}.
  */
 public final class AdminRoutes {
 

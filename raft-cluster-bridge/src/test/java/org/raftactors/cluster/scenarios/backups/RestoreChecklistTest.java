@@ -52,7 +52,7 @@ class RestoreChecklistTest {
             "Cold standby")) {
       assertThat(section(procedure)).contains("(#after-a-restore)");
     }
-    assertThat(MANUAL.resolve("deploying.md"))
+    assertThat(MANUAL.resolve("platforms.md"))
         .content(UTF_8)
         .contains("restore.md#after-a-restore");
   }

@@ -90,7 +90,7 @@ final class FlowRun {
     return Pair.create(element.take(), element);
   }
 
-  /** A write with an id takes a leap of its clock for a suspension. See monitoring.md. */
+  /** A write with an id takes a leap of its clock for a suspension. See ApplyContext. */
   private long now() {
     return calls.world.now() + (hasIds ? at.process().leaptMillis() * 1_000_000 : 0);
   }

@@ -268,7 +268,7 @@ final class Claims {
     return sets(asked, "pekko.cluster.roles");
   }
 
-  /** deploying.md: neither of two nodes restarts to join the other, because both are needed. */
+  /** split-grace: neither of two nodes restarts to join the other, because both are needed. */
   private boolean mustStayApart() {
     List<SimulatedMembership> all =
         site.serving().stream()
@@ -281,7 +281,7 @@ final class Claims {
                 one -> all.stream().allMatch(other -> one.members().contains(other.selfMember())));
   }
 
-  /** deploying.md: a node does not give way if at most one other node holds voters. */
+  /** split-grace: a node does not give way if at most one other node holds voters. */
   private boolean isNeededApart() {
     var holders = view.holders().sure();
     List<Machine> all = site.serving();

@@ -166,7 +166,7 @@ public final class Exits {
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
         && machine.process().state().standstill().count() > 0
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
-      return; // deploying.md: a write waits for the answers of the other nodes.
+      return; // RaftNode.start: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
       return; // without-recording.md, "Exceptions" and "Comparing what replicas write"

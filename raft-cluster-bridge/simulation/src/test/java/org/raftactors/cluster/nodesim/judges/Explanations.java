@@ -229,7 +229,7 @@ public final class Explanations {
         || (hasABadReplica && majorities.ableToServe(partition).isEmpty());
   }
 
-  /** monitoring.md: the check cannot know of a move that begins later. */
+  /** deploying.md: the check cannot know of a move that begins later. */
   private boolean hasMovedTo(
       Set<NodeId> nodes, List<Machine> staying, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);
@@ -258,7 +258,7 @@ public final class Explanations {
   }
 
   /**
-   * monitoring.md: the check sees only what the nodes have noticed. It misses cuts, disks with no
+   * deploying.md: the check sees only what the nodes have noticed. It misses cuts, disks with no
    * failed write, disks that are about to fill, and defects that no call has met.
    */
   private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {

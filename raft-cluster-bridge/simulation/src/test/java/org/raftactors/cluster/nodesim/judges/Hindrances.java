@@ -157,7 +157,7 @@ record Hindrances(Site site, String cluster) {
                 !machine.room().isEnoughForSnapshots() || hasNoSnapshotToSend(other, partition));
   }
 
-  /** disks.md, "After a power cut": a node that starts with an earlier map lacks new replicas. */
+  /** RaftNode.start: a node that starts with an earlier map lacks new replicas. */
   boolean doesNotKnowItsReplica(Machine machine, PartitionId partition) {
     return site.serving().contains(machine)
         && Majorities.View.of(machine).partition(partition).stream()
@@ -165,7 +165,7 @@ record Hindrances(Site site, String cluster) {
             .noneMatch(replica -> replica.node().value().equals(machine.nodeId()));
   }
 
-  /** deploying.md: such a node starts only with a new replica of that partition. */
+  /** RaftNode.start: such a node starts only with a new replica of that partition. */
   boolean hasLostTheSystemPartition(Machine machine) {
     return (site.marks(machine).contains(Mark.JOINER) || isRebuilt(machine))
         && machine.isUp()

@@ -14,9 +14,9 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
- * The leaders that a plan depends on, as their own replicas report them. monitoring.md, "When the
- * network is cut": the leader of the system partition must reach the leaders of a plan's
- * partitions, which it may not if no voter reaches all nodes.
+ * The leaders that a plan depends on, as their own replicas report them. monitoring.md, "Network
+ * faults": the leader of the system partition must reach the leaders of a plan's partitions, which
+ * it may not if no voter reaches all nodes.
  */
 record Leaders(Site site) {
 

@@ -257,7 +257,7 @@ public final class Progress {
     } else if (majorities.needsAJoinBeyondACut(machine)) {
       excuse = "a join has ended beyond a cut"; // deploying.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
-      excuse = "the node awaits the map"; // deploying.md, "Later starts"
+      excuse = "the node awaits the map"; // RaftNode.start
     } else if (majorities.awaitsAFounder(machine)) {
       excuse = "the first start lacks a founder"; // deploying.md, "The first start"
     } else if (majorities.lacksRoomForTheMap(machine, owner.id())
@@ -280,7 +280,7 @@ public final class Progress {
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // See the comment of the package reshape.
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
-      excuse = "a voter lacks the map"; // disks.md, "After a power cut"
+      excuse = "a voter lacks the map"; // RaftNode.start
     } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {
       // known-limits.md, "Lost snapshots, or no room for them". The others may have compacted their
       // logs only after the demand.
