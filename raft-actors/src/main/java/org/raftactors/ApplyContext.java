@@ -167,6 +167,34 @@ public interface ApplyContext {
    * <p>On a node, a replica also stores the digest with its log, and compares a replay after a
    * start with it. A difference stops the replica. So the hash of a command must never change.
    *
+   * <p>The comparison comes after answers and messages have left, so it does not make a changed
+   * {@code apply} safe to deploy. If a replay differs, start the earlier code again. A long replay
+   * may have changed storage of its own by then. If the earlier code is lost, recover the cluster
+   * with all nodes as survivors, which accepts the new outcomes and can create or destroy money.
+   * After that, or after a restore of differing replicas, correct the state from your clients'
+   * records, and run {@code stalled-pairs --audit}. Audit the pairs of an outbox after a leader was
+   * outvoted, too.
+   *
+   * <p>A replay does not check these commands:
+   *
+   * <ul>
+   *   <li>Those of the last 1.5 seconds before a crash, or 0.15 seconds in a partition with
+   *       messages.
+   *   <li>Those that at most a minority had applied when the nodes stopped.
+   *   <li>Those of a replica without a node, or of a partition whose replicas all differ.
+   *   <li>Those that a new replica or a recovery applies after a snapshot, and those of a restore
+   *       point of 0.4.0.
+   *   <li>Those of a split's child that had no snapshot before the crash.
+   * </ul>
+   *
+   * <p>A snapshot passes its sender's state on, so a wrong state can win the vote. To accept the
+   * state of an outvoted replica, stop its node, and delete the file {@code 9-outvoted-*} among its
+   * snapshots. A backup or a base of the log archive may also have an outvoted state, so take a new
+   * backup. The archive takes a new base by itself, and {@code log-archive check} reports the
+   * difference until the next regular base. If the archive stored nothing until the replica was
+   * replaced, a restore refuses its points until that base. While no majority agrees, a restore may
+   * need {@code --accept-other-writes}.
+   *
    * @param hash a 64-bit hash of the command's changes
    */
   default void wrote(long hash) {}

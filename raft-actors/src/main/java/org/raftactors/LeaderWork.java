@@ -29,6 +29,11 @@ import org.raftactors.internal.actor.LeaderWorkers;
  * the actor is stopped at once. If the stream has not ended within {@code
  * raft-actors.reshaping.wait-for-readers}, the node stops the actor anyway and logs a warning. Once
  * the partition is gone, its actor is never created again, even after a failure.
+ *
+ * <p>The actors run on the default dispatcher, and must not block. To fence a database, store the
+ * highest token of each partition, and refuse a lower token in the transaction of the change. To
+ * fence the partition's own state machine, put the token into the command, and ignore the command
+ * unless it equals {@code ApplyContext.term()}.
  */
 @FunctionalInterface
 public interface LeaderWork {

@@ -78,7 +78,23 @@ import java.io.IOException;
  * <p><b>Implement {@code StateMachineFactory.discard}.</b> Otherwise a replica's storage stays on
  * the disk after a move, merge or removal. If the partition later returns to that node, which
  * balancing can cause by itself, the new replica fails because the old storage is ahead of its
- * empty log. Test the class with {@code StateMachineSimulation.withStorage}.
+ * empty log. Test the class with {@code StateMachineSimulation.withStorage}. Delete the storage of
+ * a removed named application yourself.
+ *
+ * <h2>Deploying changes</h2>
+ *
+ * <p>Never change the effect of an existing command, because old and new replicas would differ, and
+ * a restart would apply old commands with the new meaning. Commands must stay readable and keep
+ * their effects for the log archive's {@code keep} plus {@code base-every}. Only a new command may
+ * fill or empty a field of the state. Never use a {@code JacksonMigration} for the commands that an
+ * outbox sends. Refuse null in a command's constructor from the first release on. A later check
+ * belongs in {@code apply}, because the constructor also decodes old commands.
+ *
+ * <p>No replica can refuse a committed command. So it lets Jackson convert a changed type, and
+ * loses a {@code READ_ONLY} field or one that {@code ignoreUnknown} skips. An empty {@code
+ * Optional} that no constructor takes arrives as null, unless its field has an initial value. If
+ * you change to the default codecs, keep the old codec of a class with a {@code Set}, or with a
+ * getter such as {@code isBlocked()} for a component, because the defaults read these differently.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -227,6 +243,9 @@ public interface StateMachine<C, Q, R> {
    * <p>With storage of its own, requests for all keys of this partition wait until the result's
    * snapshot is durable. If the state is rebuildable, only the keys that move wait. The result may
    * then outlive this instance, and is asked for another view if writing fails.
+   *
+   * <p>Totals and indexes must be divided along with their keys. This method and {@code merge} must
+   * be deterministic, and an exception from them stops all replicas of the partition.
    *
    * @param moving the keys to give away
    * @return another instance with these keys only

@@ -61,6 +61,11 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  *
  * <p>{@code DiskSimulation.recording} describes how a simulation that records differs from this.
  *
+ * <p>The simulation finds uses of the wall clock and of other random numbers, but no difference
+ * that does not occur within one JVM and a few milliseconds. Examples are the iteration order of
+ * {@code Set.of} and of hashed collections, times that are rounded to seconds, and differences
+ * between releases or machines.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

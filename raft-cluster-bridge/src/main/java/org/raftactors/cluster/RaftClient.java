@@ -101,6 +101,12 @@ import org.raftactors.state.ViewPage;
  * <p>Callbacks on the stages run on {@code raft-actors.client-dispatcher} and must not block. They
  * get the MDC of the calling thread, and with {@link RaftTracing} also its trace.
  *
+ * <p><b>Overload.</b> A write may queue in the client for half of its deadline. The pause that a
+ * rejection asks for lies between 1 ms and 1 s. A leader accepts a short burst in full, and a slow
+ * minority of the replicas does not slow writes down. A read that other queries delay is tried at
+ * all replicas until half of its deadline has passed, or until its stage is cancelled. These
+ * retries give way to new reads, and a slow query runs only once.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -453,6 +459,12 @@ public final class RaftClient<C, Q, R> {
    * Sets a timer that applies a command once. It replaces a pending timer of the same key and name.
    * Calls in flight at the same time have no order. Each call is a new request, so a retry after
    * {@code Unknown} sets the timer again even if it has fired.
+   *
+   * <p>Your process can crash between a command and its timer. So set the timer first, let its
+   * command do nothing if the other command has not been applied, and let that other command
+   * decline once the timer is due. A timer survives failovers, and fires late if the partition has
+   * no leader. Its result is discarded. If a {@code DiskMachine} throws at its command, it is
+   * retried every minute.
    *
    * @param key decides about the partition
    * @param name names the timer among those of this key

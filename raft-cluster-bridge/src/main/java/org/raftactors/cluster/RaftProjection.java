@@ -84,6 +84,23 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * batches or about 16 MiB of commands and outcomes. It uses up to two places at each replica, which
  * has {@code log-readers} places for projections and as many for streams.
  *
+ * <p><b>Gaps.</b> The log that a runner needs is gone in these cases:
+ *
+ * <ul>
+ *   <li>The projection is new, and the cluster no longer has its first commands.
+ *   <li>No runner runs for the time of the hold, and a log is then compacted or merged away.
+ *   <li>All replicas of a partition restart, or a split creates them, and they compact their logs
+ *       before a runner is back.
+ *   <li>The projection lags by more than {@code log-kept-for-readers-bytes} in one partition, or
+ *       while a node stays short of disk space, or a merge or removal has waited for it in vain.
+ *   <li>All replicas that have the unread entries are moved or lost.
+ * </ul>
+ *
+ * <p>A projection of commands is therefore no audit trail, so keep history in numbered rows. It
+ * also gets the commands that your rules have declined. Do not build one from a stream in each
+ * partition's leader work, because such a stream can miss commands during a merge. An older copy of
+ * a group's data does not count as another cluster.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

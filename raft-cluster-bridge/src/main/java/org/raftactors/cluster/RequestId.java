@@ -38,6 +38,15 @@ import org.raftactors.internal.support.util.Hashes;
  *
  * <p>A retry does not let the id's time begin anew if its command is within those 85 bytes, if a
  * split has separated the keys of its batch, or in a {@link RaftGroup} that does not record.
+ *
+ * <p>Ids on the heap need the same {@code id-time-to-live} in all processes. One busy key can use
+ * up the 262,144 ids of its partition. They also count in {@code raft-actors.tables.memory}: with
+ * heaps of 1 GiB, three nodes reject new ids after about 900,000, and more partitions do not help.
+ * For a higher rate, use a larger heap, a shorter time, or a session. A flow with ids waits until
+ * ids expire.
+ *
+ * <p>A client whose clock is wrong by more than 30 s gets {@code request-expired} once, and its
+ * next call works.
  */
 public final class RequestId {
   private static final Instant EARLIEST_END = Instant.parse("1970-01-02T00:00:00Z");

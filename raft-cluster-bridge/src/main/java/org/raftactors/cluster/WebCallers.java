@@ -42,6 +42,16 @@ import org.raftactors.internal.support.tracing.Tracing;
  *
  * <p>The functions that make replies run like the callbacks of the client, and must not block.
  *
+ * <p><b>Ids.</b> The method, path, query and body of a request are the content of its id. The value
+ * of {@code Idempotency-Key} may stand in quotes, which names the same id but takes a second log
+ * entry. A retry of repeatable writes must write the commands of one class and key in the same
+ * order, and leave none out. A caller's timeout is shortened to five minutes, or to half of {@code
+ * id-time-to-live} if that is set.
+ *
+ * <p><b>Replies.</b> A request gets a status below 400 only if all writes that it has begun are
+ * committed, and otherwise 500. Only 202 is exempt. Replies have {@code Cache-Control: no-store}
+ * and {@code X-Content-Type-Options: nosniff}, unless they set these headers themselves.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

@@ -8,7 +8,6 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 
 /** Accounts whose reserved money comes back unless it is captured in time. */
-// #reservations
 public final class Reservations implements DiskMachine<Reservations.Command, String, Long> {
   public sealed interface Command {
     String account();
@@ -27,34 +26,32 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
   @Override
   public Long apply(ApplyContext context, Command command, DiskState state) {
     Rows rows = state.of(command.account());
-    long balance = rows.get("balance", Long.class).orElse(0L);
+    // #reservations
+    long before = rows.get("balance", Long.class).orElse(0L);
+    long balance = before;
     long now = context.timestamp().toEpochMilli();
-    if (command instanceof Deposit it && it.cents() > 0) {
-      balance += it.cents();
-    } else if (command instanceof Reserve it) {
-      if (it.cents() <= 0 || it.cents() > balance || hold(rows, it.id()).isPresent()) {
+    switch (command) {
+      case Deposit it when it.cents() > 0 -> balance += it.cents();
+      case Reserve it
+          when it.cents() > 0 && it.cents() <= before && hold(rows, it.id()).isEmpty() -> {
+        Instant until = context.timestamp().plusSeconds(it.seconds());
+        rows.put("hold/" + it.id(), Hold.class, new Hold(it.cents(), until.toEpochMilli()));
+        rows.schedule(it.id(), until, new Expire(it.account(), it.id()));
+        balance -= it.cents();
+      }
+      case Capture it when hold(rows, it.id()).filter(h -> now < h.untilMillis()).isPresent() -> {
+        rows.delete("hold/" + it.id());
+        rows.cancel(it.id());
+      }
+      case Expire it when hold(rows, it.id()).filter(h -> now >= h.untilMillis()).isPresent() -> {
+        balance += hold(rows, it.id()).orElseThrow().cents();
+        rows.delete("hold/" + it.id());
+      }
+      default -> {
         return -1L;
       }
-      Instant until = context.timestamp().plusSeconds(it.seconds());
-      rows.put("hold/" + it.id(), Hold.class, new Hold(it.cents(), until.toEpochMilli()));
-      rows.schedule(it.id(), until, new Expire(it.account(), it.id()));
-      balance -= it.cents();
-    } else if (command instanceof Capture it) {
-      if (hold(rows, it.id()).filter(hold -> now < hold.untilMillis()).isEmpty()) {
-        return -1L;
-      }
-      rows.delete("hold/" + it.id());
-      rows.cancel(it.id());
-    } else if (command instanceof Expire it) {
-      Optional<Hold> expired = hold(rows, it.id()).filter(hold -> now >= hold.untilMillis());
-      if (expired.isEmpty()) {
-        return -1L;
-      }
-      rows.delete("hold/" + it.id());
-      balance += expired.get().cents();
-    } else {
-      return -1L;
     }
+    // #reservations
     rows.put("balance", Long.class, balance);
     return balance;
   }
@@ -68,4 +65,3 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
     return state.of(account).get("balance", Long.class).orElse(0L);
   }
 }
-// #reservations

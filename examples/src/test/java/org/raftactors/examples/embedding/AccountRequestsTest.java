@@ -92,15 +92,14 @@ class AccountRequestsTest {
         client
             .proposeOnce(new Deposit("alice", 100), id)
             .thenApply(
-                outcome -> {
-                  if (outcome instanceof ProposalResult.Committed<Result> committed) {
-                    return "The balance is " + committed.result().balance();
-                  }
-                  if (outcome instanceof ProposalResult.Rejected<Result> rejected) {
-                    return "This call deposited nothing: " + rejected.detail();
-                  }
-                  return "The deposit may or may not have been made"; // ProposalResult.Unknown
-                });
+                outcome ->
+                    switch (outcome) {
+                      case ProposalResult.Committed<Result> it ->
+                          "The balance is " + it.result().balance();
+                      case ProposalResult.Rejected<Result> it ->
+                          "This call deposited nothing: " + it.detail();
+                      case ProposalResult.Unknown<Result> _ -> "The deposit may have been made";
+                    });
     // #propose
     assertThat(get(message)).isEqualTo("The balance is 100");
   }

@@ -85,7 +85,7 @@ class ConfigurationPageTest {
           new Job(
               "Snapshots and the length of the log",
               "See [snapshots](without-recording.md#state-on-the-heap) and"
-                  + " [streams](streams.md#streams).",
+                  + " [streams](without-recording.md#streams).",
               "partition\\.(snapshot(?!-plugin)|log-)|snapshots"),
           new Job(
               "Starting, restarting and sleeping",

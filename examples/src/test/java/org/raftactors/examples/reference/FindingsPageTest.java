@@ -28,7 +28,7 @@ class FindingsPageTest {
       | Code | Meaning |
       |---|---|
       %s
-      Other pages explain the background of [`tables-full`](requests.md#bounds),
+      Other pages explain the background of [`tables-full`](without-recording.md#bounds),
       [`replica-failed`](monitoring.md#a-replica-has-failed), [`timers-unreadable`](state-machine.md#deploying-changes),
       [`doubtful-log-end`](disks.md#after-a-power-cut) and [`placement-waits`](scaling.md#placing-replicas-and-leaders).
 

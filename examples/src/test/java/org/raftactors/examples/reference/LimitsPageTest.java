@@ -92,7 +92,7 @@ class LimitsPageTest {
 
       ## Sessions, request ids, tickets and timers
 
-      These limits apply to each partition, unless the row says otherwise. [Bounds](requests.md#bounds) explains them.
+      These limits apply to each partition, unless the row says otherwise. [Bounds](without-recording.md#bounds) explains them.
 
       | What | Limit | Beyond the limit |
       |---|---|---|

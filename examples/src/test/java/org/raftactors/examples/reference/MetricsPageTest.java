@@ -63,7 +63,7 @@ class MetricsPageTest {
           new Section(
               "Request ids, tickets, timers and sessions",
               "These metrics add up all replicas of the node, both leaders and followers."
-                  + " [Bounds](requests.md#bounds) explains the limits.",
+                  + " [Bounds](without-recording.md#bounds) explains the limits.",
               "(table|kept)_.*"),
           new Section(
               "Disk and snapshots",

@@ -42,6 +42,12 @@ import org.raftactors.internal.support.monitoring.LogText;
  *
  * <p>Instances are immutable and thread-safe. Each method returns a new instance.
  *
+ * <p>Each attempt begins with an empty MDC. A leader that hands over lets its attempts go on, and
+ * its successor leaves their calls alone for four seconds. A stopping node waits three seconds for
+ * its attempts, and then interrupts them, so the next leader repeats them. In a group, that also
+ * happens when a replica loses its leadership. If {@code apply} throws at an outcome, the key's
+ * calls stall as its messages would.
+ *
  * @param <C> the commands of the state machine
  */
 public final class Calls<C> {
@@ -281,6 +287,9 @@ public final class Calls<C> {
    * {@code attempts * (t + 100 ms) / period + N} attempts start on N nodes, as long as they know
    * the same rate. A node lends no unused share and saves none. The leader of a sole partition or
    * of a group has the whole rate, and the groups in one actor system share it.
+   *
+   * <p>A new leader's keys count after four seconds, and a node that has just started waits as long
+   * as between two attempts.
    *
    * @param attempts the attempts that may start in a period, at least 1
    * @param period from 1 ms to a day

@@ -28,6 +28,15 @@ import org.raftactors.ApplyContext;
  * stored in parts. It stays atomic, but a crash during it makes the replica rebuild its rows from
  * its snapshot.
  *
+ * <p>An exception from {@code apply} undoes its request, which for a batch is the whole batch. A
+ * session goes on with its next command, and a ticket stays open. If the client has sent several
+ * copies of the request, and one stays unanswered, the caller gets {@code Unknown} instead of the
+ * rejection. If {@code apply} returns null, or your own codec cannot encode the result, the command
+ * is applied, and its caller gets {@code RESULT_LOST}.
+ *
+ * <p>The keys of a request's changes may take 16 MiB, counted once for each row and twice for each
+ * other change. A write may wait for one slow query, but overtakes the queries that have not begun.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

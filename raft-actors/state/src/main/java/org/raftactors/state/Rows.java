@@ -199,6 +199,10 @@ public interface Rows {
    * has each delivered command once, but not its keys, so put the keys that a reader needs into the
    * command.
    *
+   * <p>A message's log time is never earlier than that of its sending command, as long as the
+   * nodes' clocks differ by less than two seconds. A target that fails does not fail its sender,
+   * but a slow target in the same partition delays the sender's answer.
+   *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it
    *     at once
@@ -224,6 +228,9 @@ public interface Rows {
    * Once the log time has reached the given time, the key {@linkplain #send sends} the command to
    * itself. So it arrives exactly once, never early, and possibly late. The due commands of a key
    * are sent in the order of their times, and then of their names.
+   *
+   * <p>Pending commands are on disk, so the heap does not limit their number. An idle partition
+   * sleeps until the next is due.
    *
    * @param name replaces this key's scheduled command of that name; at most 1,024 bytes in UTF-8,
    *     and not the id of a call to which this command has given a deadline

@@ -52,6 +52,16 @@ import org.raftactors.journal.internal.moving.Move;
  *       up to 256 events and a snapshot of each side.
  *   <li>The Cassandra plugin may write missing rows of tags, as it does in every replay.
  * </ul>
+ *
+ * <h2>Coming from R2DBC</h2>
+ *
+ * <p>These notes follow from the source of version 1.1.0, and are not tested. {@code
+ * R2dbcProjection} looks in {@code projection_timestamp_offset_store} first, whose offsets this
+ * journal refuses. In one transaction, delete the projection's rows there, and insert a row for
+ * each instance into {@code projection_offset_store}, with the report's offset and the manifest
+ * {@code SEQ}. An offset then belongs to an instance, and not to a slice. Every snapshot stays
+ * until its entity deletes it, so add {@code RetentionCriteria.snapshotEvery} to an entity that
+ * uses only {@code snapshotWhen}.
  */
 public final class JournalImport {
 

@@ -53,6 +53,31 @@ import org.raftactors.journal.internal.lease.LeaseMachine;
  * the actor system, and set {@code
  * pekko.cluster.split-brain-resolver.lease-majority.lease-implementation} to {@code
  * "raft-actors.lease"}. These members cannot also be nodes.
+ *
+ * <p>If your code starts the nodes, add {@link #application()} to their named applications. With
+ * {@code raft-node.conf}, also give each node the role {@code raft-node} and set {@code
+ * raft-actors.node.form-cluster = on}, or it stops before its leases are released. While the nodes
+ * start, Pekko may log that it failed to get a lease, and retries.
+ *
+ * <p>Leases expire by log time, which one wrong clock among three running voters moves by at most a
+ * second. A holder gives up 6 seconds before the expiry. A leap of most clocks stops all renewals,
+ * as the loss of a majority does. Two holders can overlap in these cases:
+ *
+ * <ul>
+ *   <li>The clocks of a majority jump forward while the holder's clock does not, and that majority
+ *       restarts or the lease lasts for over a minute.
+ *   <li>One of three voters is down, and a slow clock holds log time back, which later jumps.
+ *   <li>The holder's machine resumes after a suspension, and its wall clock is set right only
+ *       later.
+ * </ul>
+ *
+ * <p>Pekko also lets actors run without their lease. A singleton releases it before it stops, and
+ * runs after a loss until it has handled its termination message. A shard ignores the loss while it
+ * hands its entities over.
+ *
+ * <p>A restored or recovered cluster may have forgotten its leases. So a process gets none until
+ * one {@code heartbeat-timeout} after its first request or after {@code resume}, whichever comes
+ * first.
  */
 public final class RaftLease extends Lease {
 

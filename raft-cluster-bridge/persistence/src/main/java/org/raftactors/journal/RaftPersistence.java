@@ -15,6 +15,40 @@ import org.raftactors.state.StateStore;
  * nodes, which is the mode {@code beside}.
  *
  * <p>The comments of the plugin ids state what each plugin guarantees.
+ *
+ * <p>All copies of the plugins' sections share one journal, so two plugin ids do not separate equal
+ * persistence ids. An entity's partition follows from Pekko's slice of its id, so a few similar ids
+ * often share a partition. The cluster has two further partitions, for its own records and for
+ * leases.
+ *
+ * <h2>Modes</h2>
+ *
+ * <p>A change between {@code alone} and {@code beside} needs a new cluster, and an import with
+ * {@code OtherPlugins.inSystem}. The include sets {@code raft-actors.node.cluster-kind}, so that a
+ * node in the other mode is refused. To add the mode {@code beside} to an existing cluster, set
+ * that cluster's kind after the include, which is empty by default. Do not set it in the mode
+ * {@code alone}.
+ *
+ * <h2>Shutdown</h2>
+ *
+ * <p>Entities can persist in every phase of the coordinated shutdown before {@code
+ * actor-system-terminate}. The node stops in the phase {@code raft-stop}, after it has served other
+ * stopping members for up to 20 seconds. Add a last phase of your own to {@code
+ * phases.raft-stop.depends-on} after the include. A member that has been downed cannot count on its
+ * last writes.
+ *
+ * <h2>Faults of Pekko</h2>
+ *
+ * <ul>
+ *   <li>In Pekko 1.7.0, Replicated Event Sourcing drops an event of another replica that arrives
+ *       while the entity saves a snapshot.
+ *   <li>In Pekko 1.7.0, a {@code DurableStateBehavior} that takes a deletion and then a write from
+ *       its stash reuses a revision, so the write is fenced. Wait for the answer to a deletion.
+ *   <li>In the source of Pekko Projections 1.0.0 and 1.1.0, {@code
+ *       DurableStateSourceProvider.changesBySlices} throws for a deleted state. Use {@code
+ *       changesByTag}, or a {@code SourceProvider} whose {@code extractCreationTime} accepts a
+ *       {@code DeletedDurableState}.
+ * </ul>
  */
 public final class RaftPersistence {
 

@@ -41,6 +41,11 @@ import org.raftactors.persistence.rocksdb.internal.format.JournalDamage;
  * store closes, and reopens by itself when there is room, with all confirmed writes. While a disk
  * hangs, the store neither confirms nor fails a write. A process that cannot wait may be killed,
  * and its unconfirmed writes may or may not be stored.
+ *
+ * <p>After a kill or a failure, a scrub checks all data in the background. At each start, RocksDB
+ * unpacks its native library into the folder for temporary files. If that folder is read-only or
+ * mounted {@code noexec}, set the environment variable {@code ROCKSDB_SHAREDLIB_DIR} to an existing
+ * folder that no other process uses.
  */
 public interface RocksDbStore {
 

@@ -31,7 +31,7 @@ final class Contenders {
     this.world = world;
     this.hosts = hosts;
     this.random = world.random("contenders");
-    // lease.md: holders can overlap if clocks jump.
+    // RaftLease: holders can overlap if clocks jump.
     this.hasTrueClocks =
         schedule.steps().stream()
             .map(Schedule.Step::action)

@@ -41,7 +41,10 @@ class RestoreChecklistTest {
   @Test
   void checklist_coversEachFeatureAndEndsEachProcedure() throws IOException {
     assertThat(checklist())
-        .contains("(feeds.md#restores", "(streams.md#streams", "(streams.md#leader-work")
+        .contains(
+            "(feeds.md#restores",
+            "(without-recording.md#streams",
+            "(without-recording.md#leader-work")
         .contains("(requests.md#reads", "`raft-admin resume`")
         .contains("`raft-admin calls", "`raft-admin cancel-calls", "`raft-admin pause-calls")
         .contains("(disks.md", "(without-recording.md", "(stuck.md", "(#reset-your-projections");

@@ -54,6 +54,14 @@ import org.raftactors.journal.internal.streams.EventQueries;
  *
  * <p>No partition sleeps while a live query reads it. There are no paged queries of persistence
  * ids.
+ *
+ * <p>Queries by tag, by slices and of ids make small writes, which prove that no earlier event can
+ * still appear. So one partition without a majority, or with a full disk, stops every such query
+ * over its slices. A stream that has waited for ten seconds logs the cause. Live queries also wait
+ * while a restored cluster is held.
+ *
+ * <p>All queries of a process share one poll and one buffer. A consumer that stalls does not stop
+ * the others, because each query may always hold 4 KiB and a few events.
  */
 public final class RaftReadJournal
     implements CurrentEventsByPersistenceIdQuery,

@@ -62,7 +62,7 @@ final class Letters {
 
   /**
    * Demands that all messages are settled. No fault may last. A mailbox that a node cannot write
-   * excuses all pairs, since its messages delay the other messages (without-recording.md).
+   * excuses all pairs, since its messages delay the other messages (see Outbox).
    */
   void demandArrivals() {
     if (mail.isInherited()) {

@@ -20,10 +20,10 @@ import org.raftactors.cluster.nodesim.mail.Mailroom;
 import org.raftactors.cluster.nodesim.money.Bank;
 
 /**
- * Keeps a copy of the partition of one key up to date from a stream, as streams.md describes. It
- * reads the state, streams from the token of that read, and resumes through another node when its
- * node is gone. Each streamed command must give the copy the value that it gave the state machines,
- * so a command that is skipped, doubled or lost later fails the run.
+ * Keeps a copy of the partition of one key up to date from a stream, as without-recording.md
+ * describes. It reads the state, streams from the token of that read, and resumes through another
+ * node when its node is gone. Each streamed command must give the copy the value that it gave the
+ * state machines, so a command that is skipped, doubled or lost later fails the run.
  */
 final class Projection {
 

@@ -34,13 +34,13 @@ public final class CallOrder {
   /** What the manual promises for the commands that go one way. */
   public enum Promise {
     /**
-     * requests.md, "Order": the commands for one partition keep their order, unless the earlier
+     * RaftClient, "Order": the commands for one partition keep their order, unless the earlier
      * command was rejected or has an unknown outcome. A caller does not see the rejections that its
      * client retries. But the client retries only when all commands in flight have their outcomes,
      * so the caller then has the outcome of the later command before the earlier is applied.
      */
     PLAIN,
-    /** requests.md: a command is never applied after a later command for its key. */
+    /** RaftSession: a command is never applied after a later command for its key. */
     SESSION,
     /**
      * plain-actors.md: a command is sent only after all earlier commands for its key are applied.

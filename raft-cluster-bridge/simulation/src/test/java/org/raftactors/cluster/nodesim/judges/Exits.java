@@ -169,7 +169,7 @@ public final class Exits {
       return; // RaftNode.start: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
-      return; // without-recording.md, "Exceptions" and "Comparing what replicas write"
+      return; // without-recording.md, "State on the heap" and "Comparing what replicas write"
     }
     if (machine.state().explains(causes)) {
       return; // disks.md: a failure of the state store restarts all its replicas.

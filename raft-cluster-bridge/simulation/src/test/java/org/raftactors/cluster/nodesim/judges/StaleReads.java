@@ -21,9 +21,9 @@ import org.raftactors.internal.support.codec.PeerMessage;
 
 /**
  * Judges that a stale read has each write that was applied more than its bound before the read
- * began. As requests.md says, a follower cannot tell that its leader's message is late, or that
- * this leader has been replaced. The judge therefore follows the messages of all leaders, and
- * excuses a read only if a replica of its partition has recently handled such a message.
+ * began. As ReadLevel says, a follower cannot tell that its leader's message is late, or that this
+ * leader has been replaced. The judge therefore follows the messages of all leaders, and excuses a
+ * read only if a replica of its partition has recently handled such a message.
  */
 public final class StaleReads {
 
