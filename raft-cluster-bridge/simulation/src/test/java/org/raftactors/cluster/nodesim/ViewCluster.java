@@ -61,6 +61,7 @@ final class ViewCluster implements AutoCloseable {
   /**
    * "KEY put NAME VALUE" writes a row, and "KEY erase" deletes all. "KEY version N" gives the key
    * the rows of {@link #rowsOf}, unless it has a later version, so a late command changes nothing.
+   * "KEY send COMMAND" and "KEY later COMMAND" make a message and a scheduled command.
    */
   record Shelf() implements DiskMachine<String, String, String> {
     @Override
@@ -69,6 +70,9 @@ final class ViewCluster implements AutoCloseable {
       Rows rows = state.of(words[0]);
       switch (words[1]) {
         case "put" -> rows.put(words[2], PlainCodecs.TEXT, words[3]);
+        case "send" -> rows.send(words[2] + " " + words[3]);
+        case "later" ->
+            rows.schedule("due", context.timestamp().plusSeconds(1), words[2] + " " + words[3]);
         case "erase" -> rows.deleteRange(RowRange.all());
         default -> advance(rows, words[0], Integer.parseInt(words[2]));
       }

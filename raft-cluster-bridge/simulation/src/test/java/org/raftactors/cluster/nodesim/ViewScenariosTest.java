@@ -95,6 +95,44 @@ class ViewScenariosTest {
   }
 
   @Test
+  void view_followsMessagesAndScheduledCommands() {
+    try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
+      cluster.fill(1);
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo("k0");
+      for (int i = 1; i < 7; i++) {
+        cluster.write("hub send k%s put r/0 v %s".formatted(i, i));
+      }
+      cluster.write("k7 later k7 put r/0 v 7");
+      cluster.write("k1 later k1 send k2 send k0 erase");
+      cluster.pass(3);
+
+      assertThat(cluster.outcome(cluster.any(), BY_NUMBER)).isEqualTo("k1 k2 k3 k4 k5 k6 k7");
+    }
+  }
+
+  @Test
+  void process_comparesItsFunctionAgain_afterThePartitionOfTheViewsWasRemoved() {
+    var narrow = view("numbers", value -> termsOf(value.equals("v 3") ? "v" : value));
+    try (var cluster = new ViewCluster(1, 3).start()) {
+      cluster.fill(4);
+      cluster.deploy(cluster.node(2), BY_NUMBER);
+      assertThat(cluster.firstAnswer(cluster.node(1), BY_NUMBER)).isEqualTo(FOUR);
+      cluster.deploy(cluster.node(2));
+      cluster.pass(3);
+      cluster.ask(
+          cluster.any(), node -> node.cluster().partitions().remove("raft-actors.app/raft-views"));
+      cluster.until(
+          "the partition is removed",
+          () -> cluster.any().process().state().map().partitions().applications().isEmpty());
+
+      cluster.deploy(cluster.node(2), narrow);
+
+      assertThat(cluster.firstAnswer(cluster.node(2), narrow)).isEqualTo("k0 k1 k2");
+      assertThat(cluster.outcome(cluster.node(1), BY_NUMBER)).isEqualTo("view-changed");
+    }
+  }
+
+  @Test
   void deletedRows_leaveTheView_ifTheirPageWasCutShort() {
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER)) {
       cluster.bound("bytes of a view's write", 1).start();

@@ -73,7 +73,8 @@ public final class ViewTable implements DiskMachine<Command, Query, Answer> {
     Status old = statusOf(rows);
     Lease lease = old.lease();
     long now = context.timestamp().toEpochMilli();
-    long tick = state.clock() + 1; // It also rises across a drop.
+    // Processes remember generations, so none may return after a drop, a removal or a restore.
+    long tick = Math.max(state.clock() + 1, now);
     state.raiseClock(tick);
     boolean exists = old.generation() > 0;
     return switch (command) {
