@@ -2,6 +2,7 @@ package org.raftactors.state;
 
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Objects;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.state.internal.views.Entries;
 
@@ -12,6 +13,9 @@ import org.raftactors.state.internal.views.Entries;
  * <p>{@link #of} fixes the first parts of the {@link Term}. The bounds concern the parts after
  * those, and only narrow the search. For terms of a guest and a time, {@code
  * Search.of(guest).before(today).descending().limit(20)} selects that guest's last 20 earlier rows.
+ *
+ * <p>Texts, numbers and instants are three kinds of parts, and a search selects only parts of its
+ * own kind. So the text "5" neither equals nor bounds a number.
  */
 public final class Search {
   private static final int LARGEST_PAGE = 1_000;
@@ -67,7 +71,7 @@ public final class Search {
    * @return the narrower search
    */
   public Search from(Object... parts) {
-    return with(range.from(bound(parts)));
+    return with(ofKind(parts).from(bound(parts)));
   }
 
   /**
@@ -77,7 +81,7 @@ public final class Search {
    * @return the narrower search
    */
   public Search before(Object... parts) {
-    return with(range.before(bound(parts)));
+    return with(ofKind(parts).before(bound(parts)));
   }
 
   /** {@return the same search, which begins with the highest term} */
@@ -107,6 +111,7 @@ public final class Search {
    * @throws IllegalArgumentException if the token is malformed
    */
   public Search page(String token) {
+    Objects.requireNonNull(token, "the page token is null, but that of the first page is empty");
     try {
       return new Search(fixed, range, limit, Base64.getUrlDecoder().decode(token));
     } catch (IllegalArgumentException e) {
@@ -131,6 +136,12 @@ public final class Search {
 
   private byte[] bound(Object... parts) {
     return Entries.join(fixed, Term.of(parts).bytes);
+  }
+
+  /** Otherwise a bound such as the text "2027-01-01" would select every instant. */
+  private RowRange ofKind(Object... parts) {
+    byte[][] tags = Entries.tagsAround(Term.of(parts).bytes[0]);
+    return range.from(Entries.join(fixed, tags[0])).before(Entries.join(fixed, tags[1]));
   }
 
   private Search with(RowRange other) {

@@ -50,6 +50,16 @@ class SearchTest {
   }
 
   @Test
+  void bound_selectsNothing_ifItIsOfAnotherKind() {
+    kit.run(new Booking("b1", "ann", 5, List.of()));
+    Search ann = Search.of("ann");
+
+    assertThat(kit.find(BY_GUEST, ann.from(-1).before(6)).rows()).hasSize(1);
+    assertThat(List.of(ann.before("3"), ann.before(Instant.EPOCH), Search.all().from(0)))
+        .allSatisfy(search -> assertThat(kit.find(BY_GUEST, search).rows()).isEmpty());
+  }
+
+  @Test
   void numbers_sortByValue() {
     assertAscending(Stream.of(-1e300, Long.MIN_VALUE, -10, -1.23, -1.2, 0, 1e-9, 1, 10, 1e300));
     Random random = new Random(1);

@@ -70,6 +70,12 @@ public final class Entries {
     return part;
   }
 
+  /** Returns the lowest tag of the parts of the same kind as a tag's, and a tag above them. */
+  public static byte[][] tagsAround(byte tag) {
+    int middle = tag == TEXT ? TEXT : tag <= NUMBER + 1 ? NUMBER : INSTANT;
+    return new byte[][] {{(byte) (middle - 1)}, {(byte) (middle + 2)}};
+  }
+
   public static byte[] join(byte[]... pieces) {
     var all = new ByteArrayOutputStream();
     Arrays.stream(pieces).forEach(all::writeBytes);
