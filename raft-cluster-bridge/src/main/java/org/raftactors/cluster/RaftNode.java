@@ -289,7 +289,8 @@ public final class RaftNode implements Extension {
    * @param application the main application, which owns the cluster's key ranges
    * @param named at most 100 further applications, the same on every node
    * @return as {@link #start(RaftApplication)}
-   * @throws IllegalArgumentException if there are too many, or two have the same name
+   * @throws IllegalArgumentException if there are too many, two have the same name, or the
+   *     application does not record
    */
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {

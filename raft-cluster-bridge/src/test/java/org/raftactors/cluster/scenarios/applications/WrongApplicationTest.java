@@ -40,6 +40,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.fixtures.NodeConfigs;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.runtime.state.NodeApplications;
+import org.raftactors.state.RaftView;
 
 /** A client or a stream of the main application that was meant for a named application. */
 @Tag("release")
@@ -87,6 +88,15 @@ class WrongApplicationTest {
         new NodeApplications(application(main), List.of(other), List.of(), () -> null).namedTypes();
     types.remove(NodeApplications.formatOf(other.application().codecs()));
     return types;
+  }
+
+  @Test
+  void views_areRefused_ifTheApplicationDoesNotRecord() {
+    var views = List.of(RaftView.of("all", "", String.class, text -> List.of()));
+    var main = application(PlainCodecs.TEXT);
+
+    assertThatThrownBy(() -> new NodeApplications(main, List.of(), views, () -> null))
+        .hasMessageContaining("StateStore.recording");
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.internal.map.system.ApplicationPart;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
+import org.raftactors.internal.commands.recording.Recorder;
 import org.raftactors.internal.support.codec.bounded.KeyedCodec;
 import org.raftactors.state.RaftView;
 
@@ -46,6 +47,11 @@ public final class NodeApplications {
       throw new IllegalArgumentException(
           "the views are %s: a node runs at most %s, and each needs its own name"
               .formatted(names, MOST_VIEWS));
+    }
+    if (hasViews && !(main.factory() instanceof Recorder.Factory known && known.records())) {
+      throw new IllegalArgumentException(
+          "the views %s need a main application whose factory comes from StateStore.recording"
+              .formatted(names));
     }
     if (others.size() > MOST_NAMED) {
       throw new IllegalArgumentException(
