@@ -6,6 +6,7 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.Rejection;
 import org.raftactors.Role;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
@@ -321,9 +323,16 @@ class ReadModelTest {
       patiently().until(() -> stray.lastFailure().isPresent() || model.rows.isEmpty());
       assertModel("r/", "clear", "copied");
       assertThat(stray.lastFailure().orElseThrow()).hasMessageContaining("another cluster");
+      Duration briefly = Duration.ofMillis(300);
+      assertThat(await(model.of(other.client(), "r/").whenCaughtUp(briefly)))
+          .isInstanceOf(Rejection.class);
 
       put(own.client(), "a", "r/2", "2");
-      model.of(own.client(), "r/").start(kit.system());
+      var projection = model.of(own.client(), "r/");
+      assertThat(await(projection.whenCaughtUp(briefly))).isInstanceOf(Rejection.class);
+      projection.start(kit.system());
+      await(projection.whenCaughtUp(JournalNodes.PATIENCE)).resultOrThrow();
+      assertThat(model.rows).hasSize(2);
       assertModel("r/", "clear", "copied");
     } finally {
       ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);

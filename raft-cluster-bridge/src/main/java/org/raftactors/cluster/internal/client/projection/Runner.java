@@ -313,7 +313,19 @@ public final class Runner {
       await(steps.pages().at(offset.cursor()), read -> page = read, true);
     } else if (backlog.hasReached(offset, page.token())) {
       RowProgress next = RowProgress.of(steps.pages().prefix(), page.result().next());
-      commit(steps.copy(page.result(), this::failedAt), offset.with(next), () -> page = null);
+      // The next page is read meanwhile. It is awaited before any batch, which could pass its
+      // token.
+      byte[] rest = page.result().next();
+      var following = rest.length == 0 ? null : steps.pages().at(rest);
+      commit(
+          steps.copy(page.result(), this::failedAt),
+          offset.with(next),
+          () -> {
+            page = null;
+            if (following != null) {
+              await(following, read -> page = read, true);
+            }
+          });
     }
     return calling;
   }

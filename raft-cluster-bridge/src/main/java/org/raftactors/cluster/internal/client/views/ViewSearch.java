@@ -26,6 +26,7 @@ import org.raftactors.internal.support.codec.bounded.CodecCalls;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
+import org.raftactors.internal.support.util.BackOff;
 import org.raftactors.state.RaftView;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Search;
@@ -33,9 +34,10 @@ import org.raftactors.state.ViewPage;
 import org.raftactors.state.internal.views.Entries;
 
 /**
- * One search. It takes the tokens of all partitions, and reads the entries together with the view's
- * status. It returns them only if that status covers the tokens, and otherwise waits for such a
- * status and reads again. Its steps follow one another, and none blocks.
+ * One search. It takes the tokens of all partitions, and meanwhile reads the entries together with
+ * the view's status. It returns them only if that status covers the tokens, so the order of these
+ * reads does not matter. Otherwise it waits for such a status, and reads again at any replica that
+ * has it. Its steps follow one another, and none blocks.
  */
 final class ViewSearch<V> {
   /** A search waits for a view with fewer rows to be built, because that will not take long. */
@@ -47,8 +49,11 @@ final class ViewSearch<V> {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** A wait ends this often, in order to see whether a merge has outdated its tokens. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+  /**
+   * Each new wait reads the status, because a watch at a follower learns of the last commit only
+   * with the next heartbeat. It also shows whether a merge has outdated the tokens.
+   */
+  private static final BackOff WAITS = BackOff.of(Duration.ofMillis(8), Duration.ofMillis(500));
 
   final CompletableFuture<ReadResult<ViewPage<V>>> result = new CompletableFuture<>();
   private final Views views;
@@ -59,6 +64,7 @@ final class ViewSearch<V> {
   private final ThreadContext caller;
   private final long endsAt;
   private List<Token> tokens = List.of();
+  private BackOff waits = WAITS;
 
   /** The best reason so far, which a last request with hardly any time must not replace. */
   private @Nullable Rejection reason;
@@ -80,19 +86,20 @@ final class ViewSearch<V> {
       reject(
           rejected(RejectCause.VIEW_BUILDING, "The view is rebuilt once the cluster is resumed."));
     } else if (isStale) {
-      read();
+      onAnswer(read(ReadLevel.LINEARIZABLE), this::judge);
     } else {
+      var entries = read(ReadLevel.LINEARIZABLE);
       onAnswer(
           views.frontier.take(left()),
           taken -> {
             tokens = taken.result();
-            read();
+            onAnswer(entries, this::judge);
           });
     }
   }
 
-  private void read() {
-    onAnswer(views.table.read(find, ReadLevel.LINEARIZABLE, left()), this::judge);
+  private CompletionStage<ReadResult<Answer>> read(ReadLevel level) {
+    return views.table.read(find, level, left());
   }
 
   private void judge(ReadResult.Answered<Answer> answer) {
@@ -109,9 +116,14 @@ final class ViewSearch<V> {
       reject(obstacle);
     } else {
       reason = obstacle;
-      Duration wait = left().compareTo(LONGEST_WAIT) < 0 ? left() : LONGEST_WAIT;
-      after(views.table.readWhen(new StatusOf(view.name()), this::endsWait, wait), this::waited);
+      await();
     }
+  }
+
+  private void await() {
+    Duration wait = Duration.ofNanos(Math.min(left().toNanos(), waits.pause()));
+    waits = waits.doubled();
+    after(views.table.readWhen(new StatusOf(view.name()), this::endsWait, wait), this::waited);
   }
 
   private boolean endsWait(Answer answer) {
@@ -120,10 +132,15 @@ final class ViewSearch<V> {
   }
 
   private void waited(ReadResult<Answer> end) {
-    if (end instanceof Rejection no && !no.cause().equals(RejectCause.WAIT_EXPIRED)) {
+    boolean goesOn = !isOver() && !views.frontier.isOutdated(tokens);
+    if (end instanceof ReadResult.Answered<Answer>(_, Token at)) {
+      retryUnless(goesOn, () -> onAnswer(read(ReadLevel.atLeast(at)), this::judge));
+    } else if (end instanceof Rejection no && !no.cause().equals(RejectCause.WAIT_EXPIRED)) {
       refused(no);
+    } else if (waits.isLongest()) {
+      retryUnless(goesOn, () -> onAnswer(read(ReadLevel.LINEARIZABLE), this::judge));
     } else {
-      retryUnless(!isOver() && !views.frontier.isOutdated(tokens), this::read);
+      retryUnless(goesOn, this::await);
     }
   }
 
