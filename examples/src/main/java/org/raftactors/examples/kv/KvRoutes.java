@@ -20,8 +20,54 @@ import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store over HTTP. Any node answers for any key. The manual's page "HTTP routes" has the
- * contract, with the statuses, the conditional headers and the header {@code Idempotency-Key}.
+ * The store over HTTP. Any node answers for any key. Write a slash in a key as {@code %2F}; no URL
+ * can name the keys {@code .} and {@code ..}. {@code HEAD} works wherever {@code GET} does, and no
+ * answer may be cached.
+ *
+ * <ul>
+ *   <li>{@code GET} returns the raw value or 404. {@code level} is {@code linearizable} (the
+ *       default), {@code lease}, {@code at-least} with an earlier header {@code Raft-Token} as
+ *       {@code token}, or {@code stale} with {@code maxLagMs}. A token that the partition never had
+ *       gets 400 {@code unknown-token}. The header {@code Kv-Version} counts the writes since the
+ *       key was created. {@code Kv-Index} is the index of the last write, and can fall after a
+ *       split or merge, whereas versions and tokens stay valid.
+ *   <li>{@code PUT} and {@code DELETE} answer with {@code index}, {@code term}, {@code partition},
+ *       and {@code version} or {@code deleted}.
+ *   <li>{@code cas} takes {@code {"expect": string or null, "update": string}}, and answers with
+ *       {@code swapped} and {@code actual}, or 409 if the stored value is not UTF-8.
+ *   <li>{@code add} takes {@code {"by": whole number}} in at most 1 KiB, and needs an {@code
+ *       Idempotency-Key}. The value is a decimal 64-bit integer, and 0 if absent. It answers with
+ *       {@code value} and {@code version}, or 409 {@code not-a-number} or {@code overflow}.
+ * </ul>
+ *
+ * <p>A write is applied once if all its attempts have the same {@code Idempotency-Key}, of 1 to 255
+ * printable ASCII characters. All clients of a key share these values, so choose a new UUID for
+ * each operation. After a 5xx or a broken connection, retry until you get 200, 409, 410 or 412,
+ * because other answers say nothing about earlier attempts. <b>Stop five minutes after the first
+ * attempt</b>, because a much later retry could apply the write again. To rule that out, send the
+ * same end with each attempt, in {@code Idempotency-Until}.
+ *
+ * <ul>
+ *   <li>400 {@code bad-end}: That end has passed, or is too far ahead.
+ *   <li>409 and 412: The value or a condition forbids the write, and nothing has changed.
+ *   <li>410 {@code result-lost}: The write was applied, but a {@code cas} may not have swapped.
+ *       Read the key, and do not retry.
+ *   <li>413 and 431: The request exceeds a limit of {@code application.conf} or {@link KvPolicy}.
+ *   <li>422: The {@code Idempotency-Key} was used for another request to this key.
+ *   <li>503 with the error {@code rejected}: This attempt has no effect. The answer has {@code
+ *       cause}, {@code retryCanHelp}, {@code retryAfterMs} and the header {@code Retry-After}. The
+ *       service adds the causes {@code http-memory-full} and {@code upgrade-required}.
+ *   <li>Any other 5xx: <b>The write may have happened.</b>
+ * </ul>
+ *
+ * <p>{@link Conditions} are checked atomically with the write. With {@code If-None-Match: *} and an
+ * existing key, a {@code PUT} of UTF-8 text gets 412, and a {@code GET} gets 304. With {@code
+ * If-Match: *} and an absent key, a {@code DELETE} gets 412. Other writes with these headers, or
+ * with {@code Content-Range}, get 400. {@code If-Match} with a tag gets 412, and other conditions
+ * on tags or dates are ignored.
+ *
+ * <p>Without a file of tokens, every caller may use these routes, and on loopback also those of the
+ * role {@code monitor}.
  */
 final class KvRoutes {
 

@@ -2,9 +2,8 @@
  * A replicated key-value service over HTTP: a state machine with its codecs, the routes, the
  * program of a node and a small client.
  *
- * <p>{@code KvServer} accepts the connections, and each {@code KvConnection} reads requests with
- * Netty. {@code PekkoRoutes} has them answered by the routes of Pekko HTTP ({@code KvRoutes}), and
- * {@code HttpResponses} writes the answers.
+ * <p>{@code KvServer} opens the port with the limits of {@code KvPolicy}, and {@code KvRoutes}
+ * answers the requests.
  */
 @NullMarked
 package org.raftactors.examples.kv;

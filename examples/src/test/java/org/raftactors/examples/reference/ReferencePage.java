@@ -37,26 +37,19 @@ public final class ReferencePage {
    * @param text the whole page, as the sources give it today
    */
   public static void check(String name, Class<?> test, String text) throws IOException {
-    Path file = Path.of(MANUAL, name);
-    compare(file, test, "%s\n\n%s".formatted(text.stripTrailing(), note("page", test)));
-  }
-
-  /** Does the same for one table of a page, which is found by its first line. */
-  static void checkTable(String name, Class<?> test, String table) throws IOException {
-    Path file = Path.of(MANUAL, name);
-    String page = Files.readString(project().resolve(file));
-    String head = table.lines().findFirst().orElseThrow();
-    String note = note("table", test);
-    assertThat(page).containsSubsequence(head, note);
+    String note = "<!-- This page is generated. Edit its sources, and then run: %s -->\n";
     compare(
-        file,
-        test,
-        page.substring(0, page.indexOf(head)) + table + "\n" + page.substring(page.indexOf(note)));
+        Path.of(MANUAL, name), test, text.stripTrailing() + "\n\n" + note.formatted(command(test)));
   }
 
-  private static String note(String part, Class<?> test) {
-    return "<!-- This %s is generated. Edit its sources, and then run: %s -->\n"
-        .formatted(part, command(test));
+  /** Returns the first sentence of a text, which is all that a page prints of a description. */
+  static String firstSentence(String text) {
+    return text.split("(?<=\\.) ", 2)[0];
+  }
+
+  /** Returns the target of a link from a page of the manual to a file of the project. */
+  static String linkTo(Path file) {
+    return "../" + project().relativize(file).toString().replace('\\', '/');
   }
 
   private static String command(Class<?> test) {

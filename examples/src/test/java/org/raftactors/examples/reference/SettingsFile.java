@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigUtil;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +37,6 @@ final class SettingsFile {
   private static final Pattern SETTING = Pattern.compile("(\\S+) \\+?= (.+)");
 
   private final List<Entry> entries = new ArrayList<>();
-  private final Map<String, String> sections = new HashMap<>();
   private final Deque<String> blocks = new ArrayDeque<>();
   private Entry open = new Entry("", "", new LinkedHashMap<>());
   private boolean inComment;
@@ -68,11 +66,6 @@ final class SettingsFile {
 
   List<Entry> entries() {
     return entries;
-  }
-
-  /** Returns the comments of blocks by their paths. */
-  Map<String, String> sections() {
-    return sections;
   }
 
   private void read(String line) {
@@ -107,8 +100,6 @@ final class SettingsFile {
   private void close() {
     if (!open.defaults().isEmpty()) {
       entries.add(open);
-    } else if (!open.comment().isEmpty() && !path().equals(open.section())) {
-      sections.put(path(), open.comment());
     }
     open = new Entry(path(), "", new LinkedHashMap<>());
   }

@@ -58,6 +58,9 @@ import org.raftactors.internal.support.process.Threads;
  *   <li>Unfinished requests and unread replies take at most an eighth of the heap. Beyond that, the
  *       connections with the oldest of them are closed.
  *   <li>Requests under way take another eighth. Beyond that, large requests get 503.
+ *   <li>Each MiB of a body must arrive within a minute (400).
+ *   <li>When the server's one thread is fully busy, it prefers open connections. So in an extreme
+ *       overload, some new connections time out instead of getting 503.
  * </ul>
  *
  * <p>The requests of one connection are answered one after the other. A connection ends with a

@@ -17,7 +17,10 @@ final class ClientMeters {
   private ClientMeters() {}
 
   static void register(Meters meters, ClientCounters clients) {
-    meters.gauge("raft.client.in.flight", "Requests that have no outcome yet", clients::inFlight);
+    meters.gauge(
+        "raft.client.in.flight",
+        "Requests that have no outcome yet. This includes the library's own requests",
+        clients::inFlight);
     requests(meters, "write", "ok", NONE, NONE, clients::committedWrites);
     requests(meters, "read", "ok", NONE, NONE, clients::answeredReads);
     for (RejectCause cause : RejectCause.known()) {
@@ -30,7 +33,9 @@ final class ClientMeters {
       requests(meters, "write", "unknown", why, NONE, () -> clients.unknownWrites(reason));
     }
     String name = "raft.client.internal.requests";
-    String help = "Requests of the library itself, such as deliveries of messages and polls";
+    String help =
+        "Requests of the library itself, such as deliveries of messages and polls. The"
+            + " library retries those that fail";
     meters.counter(name, help, () -> clients.internalRequests(true), "outcome", "ok");
     meters.counter(name, help, () -> clients.internalRequests(false), "outcome", "failed");
   }
@@ -48,7 +53,11 @@ final class ClientMeters {
   }
 
   private static HistogramFeed duration(Meters meters, String kind, String outcome, Histogram of) {
-    String help = "Time from a request to its outcome, with all retries";
+    String help =
+        "Time from a request to its outcome, with all retries. Requests that the client"
+            + " refuses at once are left out. Beyond 5,000 values a second, or for each"
+            + " scrape of a client without a replica, a series gets an even sample. So take"
+            + " rates from raft_client_requests_total";
     return meters.timer(
         "raft.client.request.duration", help, of::buckets, "kind", kind, "outcome", outcome);
   }
@@ -56,6 +65,11 @@ final class ClientMeters {
   private static void requests(
       Meters meters, String kind, String outcome, String reason, String cause, DoubleSupplier sum) {
     String[] tags = {"kind", kind, "outcome", outcome, "reason", reason, "cause", cause};
-    meters.counter("raft.client.requests", "Outcomes of requests, after all retries", sum, tags);
+    meters.counter(
+        "raft.client.requests",
+        "Outcomes of requests, after all retries. Only the application's requests"
+            + " count. The label cause is the precise cause of a rejection, or none",
+        sum,
+        tags);
   }
 }

@@ -30,7 +30,8 @@ final class JournalMeters {
         figure(journal, JournalSample::snapshotsSaved));
     meters.counter(
         "raft.journal.stale.writes",
-        "Writes that were refused because the entity had missed other writes",
+        "Writes that were refused because the entity had missed other writes. Two"
+            + " instances of an entity have run, or a failed write was stored late",
         figure(journal, JournalSample::staleWrites));
     meters.counter(
         "raft.journal.failed.requests",

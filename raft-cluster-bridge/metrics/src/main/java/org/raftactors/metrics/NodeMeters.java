@@ -76,12 +76,13 @@ final class NodeMeters {
         () -> node.cluster().isHeld() ? 1 : 0);
     meters.gauge(
         "raft.moving.partitions",
-        "Partitions whose replicas are being moved",
+        "Partitions whose replicas are being moved. This covers the whole cluster",
         () -> node.cluster().movingPartitions());
     registerOfTheNetwork(meters, system);
     meters.counter(
         "raft.state.differences",
-        "Times that replicas had applied different entries, or computed different rows",
+        "Times that replicas had applied different entries, or computed different rows."
+            + " This alarm must stay 0",
         () -> node.alarms().stateDifferences());
     meters.counter(
         "raft.commands.refused",
@@ -93,7 +94,7 @@ final class NodeMeters {
         WriteAlarms.get(system)::failedCommands);
     meters.counter(
         "raft.clock.differences",
-        "Reports of wall clocks that differ",
+        "Reports of wall clocks that differ. This alarm must stay 0",
         () -> node.alarms().clockDifferences());
   }
 
@@ -123,7 +124,8 @@ final class NodeMeters {
         () -> security.status().certificateExpiry().map(NodeMeters::nanosUntil).orElse(Double.NaN));
     meters.time(
         "raft.certificate.lifetime",
-        "Whole period of validity of the node's certificate; NaN without TLS",
+        "Whole period of validity of the node's certificate; NaN without TLS. The alert"
+            + " RaftCertificateExpires fires in the last tenth of this period",
         () ->
             security.certificateLifetime().map(life -> life.toSeconds() * 1e9).orElse(Double.NaN));
     for (String reason : security.status().refusalCounts().keySet()) {

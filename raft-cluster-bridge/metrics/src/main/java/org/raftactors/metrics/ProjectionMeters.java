@@ -12,7 +12,9 @@ final class ProjectionMeters {
   private final MeterFamily<Long> delays;
 
   ProjectionMeters(Meters meters, ActorSystem<?> system) {
-    String help = "Time by which a projection of this process or of a client is behind";
+    String help =
+        "Time by which a projection of this process or of a client is behind. Take the"
+            + " maximum of all nodes";
     this.reports = ProjectionDelays.get(system);
     this.delays =
         new MeterFamily<>(

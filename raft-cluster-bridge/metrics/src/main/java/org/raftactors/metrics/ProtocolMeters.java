@@ -47,7 +47,8 @@ final class ProtocolMeters {
         List.of(
             timer(
                 "raft.commit.latency",
-                "Time from the admission of a batch's first command to its commit",
+                "Time from the admission of a batch's first command to its commit. Each batch"
+                    + " counts once",
                 Distribution.COMMIT_LATENCY),
             timer(
                 "raft.election.duration",
@@ -59,7 +60,8 @@ final class ProtocolMeters {
                 Distribution.ELECTION_DELAY),
             timer(
                 "raft.heartbeat.delay",
-                "Time by which a leader's heartbeats were late",
+                "Time by which a leader's heartbeats were late. Much more than a tick of"
+                    + " Pekko's scheduler means that the process pauses or has too few processors",
                 Distribution.HEARTBEAT_DELAY),
             timer(
                 "raft.archive.pause",
@@ -74,7 +76,12 @@ final class ProtocolMeters {
                 "raft.wal.batch.size",
                 "Entries in one write of a replica",
                 monitor.histogram(Distribution.WRITE_ENTRIES)::buckets));
-    apply = timer("raft.apply.duration", "Time in the state machine's apply", Distribution.APPLY);
+    apply =
+        timer(
+            "raft.apply.duration",
+            "Time in the state machine's apply. Beyond 5,000 commands a second, this is an"
+                + " even sample",
+            Distribution.APPLY);
     registerProtocol();
     registerSnapshots();
     registerPlans();
@@ -93,7 +100,10 @@ final class ProtocolMeters {
         Counter.COMMANDS_COMMITTED);
     count("raft.term.changes", "Changes of a replica's term", Counter.TERM_CHANGES);
     count("raft.heartbeats.sent", "Heartbeats sent, also for reads", Counter.HEARTBEATS_SENT);
-    count("raft.lease.reads", "Reads served under a lease", Counter.LEASE_READS);
+    count(
+        "raft.lease.reads",
+        "Reads served under a lease. These reads need no round of heartbeats",
+        Counter.LEASE_READS);
     count(
         "raft.messages.forgotten.pairs",
         "Pairs of keys whose marks were deleted, because they were idle",
@@ -122,7 +132,8 @@ final class ProtocolMeters {
     for (RejectReason reason : RejectReason.values()) {
       meters.counter(
           "raft.executor.rejections",
-          "Proposals and reads that replicas did not admit",
+          "Proposals and reads that replicas did not admit. Clients retry most of these"
+              + " requests, so some not_leader is normal",
           () -> monitor.rejections(reason),
           "reason",
           Meters.label(reason));
@@ -159,17 +170,17 @@ final class ProtocolMeters {
   private void registerPlans() {
     count(
         "raft.splits",
-        "Splits that ended while this node led the system partition",
+        "Splits that ended while this node led the system partition. Add up all nodes",
         "outcome",
         Map.of("done", Counter.SPLITS, "given_up", Counter.SPLITS_GIVEN_UP));
     count(
         "raft.merges",
-        "Merges that ended while this node led the system partition",
+        "Merges that ended while this node led the system partition. Add up all nodes",
         "outcome",
         Map.of("done", Counter.MERGES, "given_up", Counter.MERGES_GIVEN_UP));
     count(
         "raft.moves",
-        "Moves that ended while this node led the system partition",
+        "Moves that ended while this node led the system partition. Add up all nodes",
         "outcome",
         Map.of("done", Counter.MOVES, "given_up", Counter.MOVES_GIVEN_UP));
   }

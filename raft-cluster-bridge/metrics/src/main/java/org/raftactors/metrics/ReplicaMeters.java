@@ -56,6 +56,7 @@ final class ReplicaMeters {
     this.nodeOf = nodeOf;
     this.replicas = new MeterFamily<>(meters, ReplicaMeters::registerReplica);
     this.followers = new MeterFamily<>(meters, ReplicaMeters::registerFollower);
+    registerConditions(meters);
     registerSums(meters);
   }
 
@@ -117,7 +118,8 @@ final class ReplicaMeters {
     for (Role role : List.of(Role.LEADER, Role.FOLLOWER, Role.CANDIDATE)) {
       meters.flag(
           "raft.state",
-          "1 for the replica's current role, and 0 for the other roles",
+          "1 for the replica's current role, and 0 for the other roles. A learner counts"
+              + " as follower, and a replica in a pre-vote counts as candidate",
           () -> hasRole(sample.get(), role),
           "state",
           Meters.label(role));
@@ -132,7 +134,7 @@ final class ReplicaMeters {
         () -> sample.get().hasLog() ? sample.get().vitals().electionTimeoutNanos() : Double.NaN);
     meters.counter(
         "raft.elections.started",
-        "Terms in which the replica was a candidate",
+        "Terms in which the replica was a candidate. Pre-votes do not count",
         () -> sample.get().elections());
     meters.counter(
         "raft.leader.changes",
@@ -175,19 +177,20 @@ final class ReplicaMeters {
   private static void registerFollower(Meters meters, Supplier<Follower> follower) {
     meters.gauge(
         "raft.replication.lag.entries",
-        "Entries of the leader that the follower has not acknowledged",
+        "Entries of the leader that the follower has not acknowledged. Only the leader"
+            + " has this series",
         () -> follower.get().lagEntries());
     meters.time(
         "raft.follower.silence",
-        "Time since the follower last answered its leader",
+        "Time since the follower last answered its leader. Only the leader has this" + " series",
         () -> follower.get().silenceNanos());
   }
 
-  private void registerSums(Meters meters) {
+  private void registerConditions(Meters meters) {
     for (PartitionStatus.State state : PartitionStatus.State.values()) {
       meters.gauge(
           "raft.replicas",
-          "Replicas on the node",
+          "Replicas on the node. Replicas that have not been needed yet do not count",
           () ->
               count(
                   each ->
@@ -200,11 +203,16 @@ final class ReplicaMeters {
     for (MachineCondition condition : MachineCondition.values()) {
       meters.gauge(
           "raft.state.machines",
-          "State machines of the replicas that have read their logs",
+          "State machines of the replicas that have read their logs. A state machine is"
+              + " installing a snapshot, missing its state, stalled in a call, or blocked by a"
+              + " command that it cannot read",
           () -> count(each -> each.hasLog() && each.vitals().machine() == condition),
           "condition",
           Meters.label(condition));
     }
+  }
+
+  private void registerSums(Meters meters) {
     meters.gauge(
         "raft.deferred.replicas",
         "Replicas that have not started because nothing has needed them yet",
@@ -239,7 +247,8 @@ final class ReplicaMeters {
         () -> all(each -> each.vitals().commitWaitNanos()).max().orElse(0));
     meters.time(
         "raft.sample.age",
-        "Longest time for which a replica has not published its figures",
+        "Longest time for which a replica has not published its figures. More than a"
+            + " few seconds means that the replica's actor hangs or gets no thread",
         () -> all(ReplicaSample::ageNanos).max().orElse(0));
   }
 

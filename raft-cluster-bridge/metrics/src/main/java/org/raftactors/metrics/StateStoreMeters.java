@@ -19,7 +19,8 @@ final class StateStoreMeters {
     this.sample = monitor.stateStore();
     meters.gauge(
         "raft.state.store.disk.bytes",
-        "Size of the state store's data files",
+        "Size of the state store's data files. This includes a damaged database while"
+            + " it is kept",
         figure(StateStoreSample::diskBytes));
     meters.gauge(
         "raft.state.store.unflushed.bytes",
@@ -27,7 +28,8 @@ final class StateStoreMeters {
         figure(StateStoreSample::unflushedBytes));
     meters.gauge(
         "raft.state.store.cache.bytes",
-        "Memory that the cache uses, including the write buffers",
+        "Memory that the cache uses, including the write buffers. A cache that the"
+            + " application shares through RocksDbMemorySetup counts as a whole",
         figure(StateStoreSample::cacheBytes));
     meters.counter(
         "raft.state.store.cache.hits",

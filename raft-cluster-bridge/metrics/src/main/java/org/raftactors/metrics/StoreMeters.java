@@ -39,7 +39,8 @@ final class StoreMeters {
   private void registerWrites(Meters meters) {
     meters.time(
         "raft.wal.sync.in.flight",
-        "Age of the write and sync in progress",
+        "Age of the write and sync in progress. A disk that hangs shows here, and not"
+            + " in the histogram of syncs",
         () -> counters.currentWriteNanos());
     meters.counter(
         "raft.wal.batches", "Batches that the store has written", () -> counters.batches());
@@ -55,7 +56,7 @@ final class StoreMeters {
         () -> counters.failedBatches());
     meters.counter(
         "raft.wal.refused.writes",
-        "Writes that the store has refused",
+        "Writes that the store has refused. These writes were never begun",
         () -> counters.refusedWrites());
     meters.gauge(
         "raft.store.queue.depth",

@@ -38,15 +38,16 @@ class CommandsPageTest {
       """
       # Commands
 
-      This page lists all commands and scripts. Add `--help` to any of them for its options and details.
-      The program `raft-admin` runs from the jars of your service, which must include `raft-cluster-admin`.
-      [HTTP for operators](deploying.md#http-for-operators) shows how to start it.
-
-      The command `get` runs your state machine, as do `log-archive restore` and `check` unless it records. For that, start
-      `AdminTool` from a program of your own, with `withGet` or `withApplications`. For the replicated journal, run
-      [`journal-admin`](#journal-admin) instead.
+      Add `--help` to any command or script for its options and details.
 
       ## raft-admin
+
+      `raft-admin COMMAND [ARGUMENTS]` runs from the jars of your service, which must include `raft-cluster-admin`.
+      [Deploying](deploying.md) shows how to start it. It asks the nodes in `--nodes` or `RAFT_NODES`, and `raft-admin --help` explains
+      its other variables and how to write unusual keys. Begin with `nodes`, `partitions` and `explain`.
+
+      The command `get` runs your state machine, as do `log-archive restore` and `check` unless it records. For that, start
+      `AdminTool` from a program of your own, with `withGet` or `withApplications`.
       """;
 
   private static final String JOURNAL =
@@ -54,10 +55,8 @@ class CommandsPageTest {
 
       ## journal-admin
 
-      The program `org.raftactors.journal.JournalAdmin` calls itself `journal-admin`. It has all commands of `raft-admin`
-      except `get`, and takes its nodes from `RAFT_NODES`. It also has the following commands for the
-      [replicated journal](journal.md). Run it with the class path, the configuration and the environment of your
-      application. [Imports and exports](journal-import.md) have no command, because your application runs them.
+      For the [replicated journal](journal.md), run `org.raftactors.journal.JournalAdmin` with the class path, the configuration and
+      the environment of your application. It takes its nodes from `RAFT_NODES`, and has these commands and all of the above except `get`.
       """;
 
   private static final String EXAMPLES =
@@ -65,31 +64,19 @@ class CommandsPageTest {
 
       ## Scripts of the examples
 
-      These scripts are in `examples/bin`, which also has their shared parts in `lib`. Their help also gives their exit statuses.
+      These scripts are in `examples/bin`:
 
-      | Script | Use it to |
-      |---|---|
-      | `wallet` | start three nodes of the starter project on one machine |
-      | `billing` | start three nodes of the billing example, and its payment provider |
-      | `kv-cluster` | start three nodes of the example key-value service on one machine |
-      | `kv-node` | run one node of that service |
-      | `kv` | read and write keys |
-      | `kv-admin` | run `raft-admin` for that service |
-      | `shop` | start three processes of a shop that uses Pekko Persistence |
-      | `demo` | watch three nodes in one process replace their leader |
+      - `wallet`, `billing`, `shop` and `kv-cluster` each start three nodes of an [example](../examples/README.md).
+      - `demo` shows three nodes in one process replace their leader.
+      - `kv-node` runs one node of the key-value service, `kv` is its client, and `kv-admin` is its `raft-admin`.
 
-      These scripts are in `examples/tools/bin`.
+      These scripts are in `examples/tools/bin`:
 
-      | Script | Use it to |
-      |---|---|
-      | `benchmark` | measure speed on your machine |
-      | `beside-etcd` | compare the service's speed with that of etcd |
-      | `chaos` | test real nodes under faults |
-      | `chaos-node`, `chaos-billing-node`, `chaos-journal-node`, `chaos-warehouse-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
+      - `benchmark` measures speed on your machine, and `beside-etcd` compares it with that of etcd.
+      - `chaos` tests real nodes under faults. It runs `chaos-node`, `chaos-billing-node`, `chaos-journal-node`, `chaos-warehouse-node` and `chaos-wallet-node` itself.
 
-      `wallet`, `billing`, `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
-      if the build or Java 25 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
-      options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
+      The first five scripts build the project if necessary, unless `KV_BUILD=never`. The others end with status 1 without a build or
+      Java 25. `JAVA_HOME` chooses Java, `JAVA_OPTS` passes options to it, and `KV_LOG_LEVEL` sets the level of the log.
       """;
 
   /** A row of a list in a help text, such as an option with its meaning. */
@@ -105,14 +92,10 @@ class CommandsPageTest {
     assertThat(commands).doesNotHaveDuplicates();
     page.append(OPERATORS);
     for (String block : blocks(overview)) {
-      if (block.startsWith("Usage:")) {
-        page.append("\n```text\n").append(block).append("\n```\n");
-      } else if (block.contains(":\n  ")) {
+      if (block.contains(":\n  ") && !block.startsWith("Usage:")) {
         String title = block.substring(0, block.indexOf(":\n"));
-        table(title, title.startsWith("Commands") ? withSteps("", rows(block)) : rows(block));
-      } else {
-        String withoutEnvironment = block.replaceFirst("\\s+The default is now:.*", "");
-        page.append('\n').append(prose(withoutEnvironment)).append('\n');
+        page.append("\n### ").append(title).append('\n');
+        print(title.startsWith("Commands") ? withSteps("", rows(block)) : rows(block));
       }
     }
     page.append(JOURNAL);
@@ -123,7 +106,7 @@ class CommandsPageTest {
         ofJournal.add(command);
       }
     }
-    table("Command", ofJournal);
+    print(ofJournal);
     page.append(EXAMPLES);
     ReferencePage.check("commands.md", getClass(), page.toString());
   }
@@ -148,15 +131,17 @@ class CommandsPageTest {
     }
   }
 
-  /** Returns each command under its full name, followed by its steps. */
+  /** Checks the help of each command and of its steps, and adds their names to its line. */
   private static List<Row> withSteps(String parent, List<Row> commands) throws Throwable {
     List<Row> all = new ArrayList<>();
     for (Row row : commands) {
       String command = (parent + " " + row.term()).strip();
       String help = printed(() -> KvHelp.admin(command));
       assertExplained(help);
-      all.add(new Row(command, row.text()));
-      all.addAll(withSteps(command, list("Commands", help)));
+      List<String> steps =
+          withSteps(command, list("Commands", help)).stream().map(Row::term).toList();
+      String more = steps.isEmpty() ? "" : " Its steps are `" + String.join("`, `", steps) + "`.";
+      all.add(new Row(row.term(), row.text() + more));
     }
     return all;
   }
@@ -175,14 +160,11 @@ class CommandsPageTest {
             new JournalTool(ConfigFactory::empty, System.out, System.err).run(List.of(arguments)));
   }
 
-  private void table(String title, List<Row> rows) {
-    page.append("\n| %s | Meaning |\n|---|---|\n".formatted(title));
+  private void print(List<Row> rows) {
+    page.append('\n');
     for (Row row : rows) {
       assertThat(row.text()).as("the help of %s", row.term()).endsWith(".");
-      String term = "`" + row.term() + "`";
-      page.append(
-          "| %s | %s |\n"
-              .formatted(term.replace("|", "\\|"), prose(row.text()).replace("|", "\\|")));
+      page.append("- `%s`: %s\n".formatted(row.term(), prose(row.text())));
     }
   }
 

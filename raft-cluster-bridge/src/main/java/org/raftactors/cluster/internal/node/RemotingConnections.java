@@ -26,6 +26,11 @@ import org.raftactors.internal.support.memory.HeapShare;
  * <p>Replication links have limits of their own. A link beyond their number is refused, and its
  * messages then use remoting. A frame above 256 KiB waits until there is memory for it, and its
  * link may be closed if the frame stalls for {@code raft-actors.replication-link.timeout}.
+ *
+ * <p>Remoting allows 256 new connections, and at most 2 for each MiB of heap, each for Pekko's
+ * {@code handshake-timeout}. Links allow 256 for 5 s each. A connection from a vanished machine is
+ * closed after about 2 minutes, and a link after 90 s. A frame may have 8 MiB in remoting, also in
+ * a guest, and 17 MiB on a link, or more if remoting is configured for larger frames.
  */
 final class RemotingConnections {
 

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -77,7 +78,7 @@ import org.slf4j.LoggerFactory;
  *       ExactlyOnceIntake}, or in {@code ReadIntake}. There, answer through {@code CoreAnswers},
  *       and call {@code monitor.rejected}, or the metrics miss the rejection. The client itself
  *       uses {@code Rejections.of}.
- *   <li>Add a row to {@code src-docs/causes.md}, which is not generated, and a case to this test.
+ *   <li>Add a line to {@code src-docs/causes.md}, which is not generated, and a case to this test.
  *       It also compares the page with the constants.
  * </ol>
  *
@@ -107,20 +108,26 @@ class RejectCausesTest {
 
   @Test
   void manual_listsEveryCause() throws IOException {
-    String page = Files.readString(Path.of("../src-docs/causes.md"));
-    Stream<String> rows =
-        page.substring(page.indexOf("| Code | Reason |"))
-            .lines()
-            .filter(line -> line.startsWith("| `"))
-            .map(line -> String.join("|", List.of(line.split("\\|")).subList(1, 4)).strip());
+    List<String> rows = new ArrayList<>();
+    String heading = "";
+    for (String line : Files.readAllLines(Path.of("../src-docs/causes.md"))) {
+      if (line.startsWith("## ")) {
+        heading = line;
+      } else if (line.startsWith("- `")) {
+        rows.add(heading + " " + line.substring(0, line.indexOf(':')));
+      }
+    }
 
     assertThat(rows)
         .containsExactlyInAnyOrderElementsOf(
             RejectCause.known().stream()
                 .map(
                     cause ->
-                        "`%s` | `%s` | %s"
-                            .formatted(cause, cause.reason(), cause.retryCanHelp() ? "yes" : "no"))
+                        "## `%s`: %s - `%s`"
+                            .formatted(
+                                cause.reason(),
+                                cause.retryCanHelp() ? "a retry can help" : "no retry helps",
+                                cause))
                 .toList());
   }
 
