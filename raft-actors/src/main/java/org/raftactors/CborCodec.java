@@ -81,6 +81,10 @@ import org.raftactors.internal.support.pekko.Versions;
  *       UTC.
  * </ul>
  *
+ * <p>Jackson 2.17 and 2.18.0 refuse a {@code ZonedDateTime} whose format is a pattern. With {@code
+ * of}, they also refuse times at the limits of their types, such as {@code OffsetDateTime.MAX}.
+ * Keep a newer Jackson if you store these.
+ *
  * @param <T> the values
  */
 public final class CborCodec<T> implements Codec<T> {

@@ -50,6 +50,12 @@ import org.raftactors.internal.support.process.TestClock;
  * <p>If the source fails or a later stage cancels, the flow stops at once. The commands that it
  * holds then get no outcome, although they may be applied.
  *
+ * <p>A flow with ids renews no id while its process is paused, and may then apply unacknowledged
+ * commands again. So choose an {@code id-time-to-live} above twice your longest pause. A stream
+ * that fails at each restart renews only the ids that its source delivers within a second of the
+ * failure, so remove the cause within half of that time. Neither limit applies if the state machine
+ * skips old offsets itself.
+ *
  * @param <C> commands
  * @param <R> results
  */

@@ -101,6 +101,10 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * partition's leader work, because such a stream can miss commands during a merge. An older copy of
  * a group's data does not count as another cluster.
  *
+ * <p>If a named partition of any application is both created and removed while no runner runs, the
+ * projection reports a gap. It misses that partition without a report if 128 other splits, merges
+ * or removals have followed.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

@@ -71,6 +71,11 @@ import org.slf4j.LoggerFactory;
  * <p>A process uses only one cluster, which is the first that answers or the configured one. If a
  * restore or a recovery has replaced that cluster, all clients stop for good: see {@link
  * #whenReplaced}. Thread-safe.
+ *
+ * <p>If a node hears nothing from a running client for six hours, Pekko's remoting quarantines the
+ * client, whose log then says "quarantined this node". Restart that client. A node also remembers
+ * each client's address for about seven hours, so give fixed ports to clients that live for only
+ * seconds.
  */
 public final class RaftRemote implements Extension {
 

@@ -33,6 +33,21 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * <p>States, all durable in its directory: new; following, bound to one cluster for good; promoted,
  * bound to one backup. Each method may be called again after a crash. All block, and none waits for
  * another: a store that hangs holds up no promotion.
+ *
+ * <p>On each machine, run {@code raft-admin standby follow DIR --from PLACE --every 1m} as a
+ * service. It keeps three backups, and needs room for four. Set up an alert on {@code standby
+ * status DIR --max-age 150m}, whose age suits hourly backups. That command verifies the newest
+ * copy, and exits with 1 if there is none, or if it is too old or more than a minute in the future.
+ * If root runs these commands, first create both directories for the service's user.
+ *
+ * <p>To promote the standby, keep clients away from the old cluster, and follow once more if you
+ * can. Run {@code standby promote DIR --data-dir DATA} on the machine that lags the most, and then
+ * on each other machine with {@code --backup} and the printed id. Then follow the checklist in
+ * restore.md. Machines that were promoted with different backups form no cluster, so empty their
+ * data directories and promote them again.
+ *
+ * <p>A promoted standby stops following until you delete its file {@code PROMOTED}. To rehearse,
+ * restore a file from its subdirectory {@code backups} instead.
  */
 public final class Standby {
 

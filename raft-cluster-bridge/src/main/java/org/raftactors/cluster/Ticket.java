@@ -16,6 +16,11 @@ import org.raftactors.internal.core.once.HybridClock;
  * machine sees the command only at the commit, and one ticket can expire after another was
  * committed.
  *
+ * <p>No call lists the commands that tickets and timers hold. If the leader can no longer read such
+ * a command, it rejects the ticket's commit and leaves the ticket open, or retries the timer every
+ * minute and reports {@code timers-unreadable}. Without recording, a follower waits at that entry.
+ * Deploy a codec that reads the old form, roll the ticket back, or cancel the timer.
+ *
  * @param position place of the command's key in the key space, by which its partition is found
  * @param stamp reading of the proposer's hybrid logical clock
  * @param nonce a random number, which tells apart equal stamps of two processes

@@ -52,6 +52,13 @@ import org.raftactors.internal.support.tracing.Tracing;
  * committed, and otherwise 500. Only 202 is exempt. Replies have {@code Cache-Control: no-store}
  * and {@code X-Content-Type-Options: nosniff}, unless they set these headers themselves.
  *
+ * <p>An id that was stored without a caller belongs to everyone until it expires. A named caller
+ * then gets its first answer for the same request, and otherwise 422. A stored id has 24 bits for
+ * its caller and 24 for its content, so one in 16 million callers or contents that share an id is
+ * mistaken for the other. Someone who knows another caller's name, id and request can search for
+ * such a name, which random ids prevent. Without recording, a retry that drops the quotes of its
+ * header is a new request.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

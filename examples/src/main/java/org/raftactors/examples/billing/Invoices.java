@@ -27,6 +27,12 @@ import org.raftactors.state.Term;
  * counts from that date, and not from the present. So a try that runs again after an old restore
  * has expired before any attempt, and is settled instead of being charged again.
  *
+ * <p>A reference consists of the customer, the subscription, the period and the number of failed
+ * charges. If a charge is in doubt, a second call asks the provider whether it was paid, and
+ * otherwise closes the reference. Only then does a new reference follow. A subscription that is
+ * repeated after a restore has later dates, so the handler also looks each reference up before it
+ * charges.
+ *
  * @param deadline the time from the planned date until a charge without an answer is in doubt; keep
  *     it below the time for which the provider remembers idempotency keys
  * @param retryAfter the time between the planned dates of two tries

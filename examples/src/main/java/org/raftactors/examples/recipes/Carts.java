@@ -19,6 +19,12 @@ import org.raftactors.state.StateStore;
 /**
  * Entities with standby replicas: shopping carts, with one key for each cart and one row for each
  * article. A query is the id of a cart.
+ *
+ * <p>The followers store every change in their own rows, so a failover takes only an election. An
+ * unused entity takes no heap, so there is no passivation.
+ *
+ * <p>Such an entity is no actor. Its commands need request ids, must not block, and change only
+ * that entity. The rows hold only the present state, so follow a stream if you need the history.
  */
 public final class Carts implements DiskMachine<Carts.Command, String, Carts.Result> {
 

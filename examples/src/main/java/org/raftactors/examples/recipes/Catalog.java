@@ -19,6 +19,10 @@ import org.raftactors.state.StateStore;
  * Partitioned metadata: a sorted tree of paths for each tenant. The tenant is the key, so the paths
  * of one tenant can be listed in order and changed atomically, while tenants spread over
  * partitions.
+ *
+ * <p>A change checks every condition first, because a result that declines a command undoes
+ * nothing. Versions come from a counter for each tenant, so a path that is created again never gets
+ * an old version. A tenant cannot outgrow a partition, and a move between tenants needs a message.
  */
 public final class Catalog implements DiskMachine<Catalog.Change, Catalog.Listing, Catalog.Result> {
 

@@ -23,7 +23,14 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
-/** Replicated configuration: named documents with versions. A query is the name of a document. */
+/**
+ * Replicated configuration: named documents with versions. A query is the name of a document.
+ *
+ * <p>Put settings that must change together into one document. {@code update} uses a request id,
+ * because a retry would otherwise conflict with its own first attempt and make the change twice.
+ * Processes that {@code watch} see a change at different times, so read the document if a decision
+ * needs its newest version.
+ */
 public final class Configuration
     implements DiskMachine<Configuration.Replace, String, Configuration.Result> {
 

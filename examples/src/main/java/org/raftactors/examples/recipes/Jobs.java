@@ -19,6 +19,13 @@ import org.raftactors.state.StateStore;
 /**
  * Idempotent jobs. A job is stored once for its id, may run several times, and gets one result.
  * Each job is a key, and makes one call. A query is the id of a job.
+ *
+ * <p>Pass the job's id to other systems as an idempotency key. A job that is given up may have had
+ * its effect. Its deadline counts from the {@code Submit}, so it runs again if it is submitted
+ * again after a restore. For money, count from a due date.
+ *
+ * <p>Finished jobs stay, because they recognize a late {@code Submit}. Add a command that deletes
+ * them once callers can no longer retry.
  */
 public final class Jobs implements DiskMachine<Jobs.Command, String, Jobs.Job> {
 
@@ -78,7 +85,6 @@ public final class Jobs implements DiskMachine<Jobs.Command, String, Jobs.Job> {
     return NamedApplication.of("jobs", 2, RaftApplication.of(CODECS, factory));
   }
 
-  // #jobs
   @Override
   public Job apply(ApplyContext context, Command command, DiskState state) {
     String id = command.id();
@@ -98,8 +104,6 @@ public final class Jobs implements DiskMachine<Jobs.Command, String, Jobs.Job> {
         .on("job", Run.class, (call, run) -> done(call.key(), work.run(call.key(), run.payload())))
         .limit(8, Duration.ofMinutes(5)); // jobs at a time on each node, and time for an attempt
   }
-
-  // #jobs
 
   private static End done(String id, String result) {
     return new End(id, new Job(Stage.DONE, result));

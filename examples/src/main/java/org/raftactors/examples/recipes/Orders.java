@@ -21,6 +21,13 @@ import org.raftactors.state.StateStore;
  * otherwise. The state machine decides, and a call carries out each decision. A caller's command is
  * safe to retry at any later time, because an order never returns to an earlier stage. Each order
  * is a key, and a query is the id of an order.
+ *
+ * <p>The expiry and each call are stored in the same step as their decision, so no order is both
+ * shipped and cancelled. To add a step, make its call when the previous step's {@code Reached}
+ * arrives.
+ *
+ * <p>The calls have no deadline, and a late attempt or a restore can repeat an earlier step. So the
+ * other system must recognize an order's id for good. Finished orders stay in the state.
  */
 public final class Orders implements DiskMachine<Orders.Command, String, Orders.Order> {
 
@@ -112,7 +119,6 @@ public final class Orders implements DiskMachine<Orders.Command, String, Orders.
                 warehouse.cancel(it.id()).thenApply(done -> new Reached(it.id(), Stage.CANCELLED)));
   }
 
-  // #apply
   @Override
   public Order apply(ApplyContext context, Command command, DiskState state) {
     String id = command.id();
@@ -133,8 +139,6 @@ public final class Orders implements DiskMachine<Orders.Command, String, Orders.
     rows.call(paid ? new Ship(id) : new Cancel(id));
     return store(rows, paid ? Stage.PAID : Stage.EXPIRED, order.deadline());
   }
-
-  // #apply
 
   private static Order store(Rows rows, Stage stage, Instant deadline) {
     Order order = new Order(stage, deadline);

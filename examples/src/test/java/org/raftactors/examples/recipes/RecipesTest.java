@@ -307,7 +307,6 @@ class RecipesTest {
       cluster.await(client.proposeOnce(create, RequestId.of("create", ""))).resultOrThrow();
     }
 
-    // #rename
     Change rename =
         new Change(
             "acme",
@@ -315,7 +314,6 @@ class RecipesTest {
                 new Edit("/draft", 1, Optional.empty()), // if it still has version 1
                 new Edit("/final", 0, Optional.of("blob-1")))); // if it does not exist
     var renamed = client.proposeOnce(rename, RequestId.of("rename-17", "/draft to /final"));
-    // #rename
     cluster.kill(leader);
 
     assertThat(cluster.await(renamed).resultOrThrow().changed()).isTrue();

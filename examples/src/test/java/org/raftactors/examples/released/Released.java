@@ -10,7 +10,18 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.raftactors.cluster.RequestId;
 
-/** Files that describe a release. Lines that begin with # are comments. */
+/**
+ * Files that describe a release. Lines that begin with # are comments.
+ *
+ * <p>A new release changes {@code LAST}, replaces the lists of signatures, settings, command lines,
+ * requests and meters, and adds its samples: {@code mvn test -Dtest='Released*'
+ * -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.write=VERSION}. Run that with a clock in the
+ * past, as with {@code faketime -f -600d}, so that the tests do not change as the files age. Set
+ * {@code FAKETIME_DONT_FAKE_MONOTONIC=1} and {@code FAKETIME_FORCE_MONOTONIC_FIX=0}.
+ *
+ * <p>The releases 0.1.0 to 0.8.0 are the commits 906509b, c94e696, 51f82619, 64026246, f7988e6d,
+ * 71d54452, 7385f2e0a and af206c722.
+ */
 public final class Released {
 
   /** The release whose manual programs may follow. */

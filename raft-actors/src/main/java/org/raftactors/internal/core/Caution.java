@@ -33,6 +33,9 @@ import org.raftactors.internal.core.message.PreVoteRequest;
  *
  * <p>The test resource {@code models/caution.pml} is a model of these rules, and must change with
  * them.
+ *
+ * <p>A replica with an empty journal is not cautious, because it stores a term before it
+ * acknowledges an entry. The model does not cover this exception.
  */
 final class Caution {
 

@@ -48,6 +48,12 @@ import org.raftactors.internal.support.monitoring.LogText;
  * happens when a replica loses its leadership. If {@code apply} throws at an outcome, the key's
  * calls stall as its messages would.
  *
+ * <p>If the limit is at least 4, a leader keeps a place for the retries of calls that it has seen
+ * failing within four seconds. All other calls take turns with those that hang, so they can wait
+ * for hours if thousands of keys hang. Let the handler end hopeless calls with an outcome, or
+ * cancel them. While log time is ahead of the clocks, {@code cancel-calls --older-than} computes
+ * too low an age, so cancel by id then.
+ *
  * @param <C> the commands of the state machine
  */
 public final class Calls<C> {

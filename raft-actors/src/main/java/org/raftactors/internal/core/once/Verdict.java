@@ -23,6 +23,17 @@ import org.raftactors.internal.core.post.Packet;
  * direct:   5, the number of {@link Direct} messages (4), for each its letter and its name as in a
  *           {@link Packet} and its result and changes as above, and then the commands as above
  * </pre>
+ *
+ * <p>The text of a failure names the exception's class, and the library's advice if a codec has
+ * failed. It can also be {@code too-slow}, {@code key-not-owned:} with a position, {@code
+ * level-not-raised}, {@code call-backlog-full} or {@code messages-differ}. These change only the
+ * leader's answer, so earlier releases apply them as ordinary failures.
+ *
+ * <p>Verdict 5 needs format level 9, or peer level 8 in a group. For the packets {@code DUE} and
+ * {@code OUTCOME}, it names the scheduled command or the call that ends. One of its messages has a
+ * number only if it was a waiting letter, and then moves its target's mark. Streams get verdict 2
+ * with further commands instead, and without calls and traces, so that older clients keep reading
+ * them.
  */
 public sealed interface Verdict {
 

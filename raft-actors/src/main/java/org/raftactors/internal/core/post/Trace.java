@@ -6,6 +6,9 @@ import java.nio.ByteBuffer;
  * Names a sampled span, as the W3C's header {@code traceparent} does. It travels beside a command,
  * and counts towards no hash, weight or limit.
  *
+ * <p>It is stored in 25 bytes: the ids of the trace (16) and the span (8), and their flags (1). It
+ * is left out where it could make a message exceed a frame, or a record exceed its limit.
+ *
  * @param high the first half of the trace's id
  * @param low its second half
  */

@@ -8,6 +8,11 @@ import org.raftactors.internal.support.codec.LinkAddress;
  * The first bytes on a link: what it is, and the token of the actor system that it leads to.
  *
  * <p>They are the letters {@code RAFL}, the version (byte), and the token (two big-endian longs).
+ *
+ * <p>Frames follow, each with its length first. An empty frame is a ping, whose answer is the byte
+ * 0, or 1 if the receiver has a new certificate and wants the link closed. The byte 2 keeps a link
+ * open while bytes arrive but no ping does. A {@code ClientFrame} goes only to a process that has
+ * offered its version in a hello, a probe or a probe's answer.
  */
 final class LinkGreeting {
 

@@ -29,6 +29,16 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * <p>Runs as a program of its own, {@code raft-admin}, or within another one that has a name and
  * nodes of its own.
+ *
+ * <p>{@code log-archive restore} and {@code check} need your state machines from {@code
+ * withApplications} for an application that does not record, for points from before a switch to
+ * recording, and for an application that has neither a write nor a base. {@code JournalAdmin} has
+ * those of the journal, except in the mode {@code beside}. Such a state machine needs snapshots,
+ * and its commands must keep their effect for {@code keep} plus {@code base-every}.
+ *
+ * <p>A restore that reaches other writes than the replicas did writes no backup, exits with 1, and
+ * names an earlier point. As a last resort, {@code --accept-other-writes} gives the differing
+ * state. A state on the heap is compared only if it calls {@code ApplyContext.wrote}.
  */
 public final class AdminTool {
 

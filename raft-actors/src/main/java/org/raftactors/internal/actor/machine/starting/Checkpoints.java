@@ -21,6 +21,11 @@ import org.slf4j.LoggerFactory;
  * <p>An instance belongs to the {@code StateMachineHost}. A checkpoint is written in one atomic
  * batch with the rows, so a crash leaves an earlier checkpoint with earlier rows. It only shortens
  * a replay that snapshots and log would also allow, so losing it costs nothing but time.
+ *
+ * <p>A start reads all entries since the snapshot if the checkpoint is unreadable or would exceed
+ * 16 MiB. Without recording, request ids count towards that size, and so do up to 16 bytes for each
+ * failed or repeated request in the log. Such a start also restores the snapshot if more than 60
+ * entries since then were refused.
  */
 public final class Checkpoints {
   private static final StepBound INTERVAL =

@@ -10,6 +10,9 @@ import org.raftactors.internal.core.post.Letter;
  * letter that still waits can have been received only if an earlier cluster has forgotten it. A
  * cluster that a restore or a recovery has made therefore notes the floor that it has inherited.
  *
+ * <p>The leaders of an uneven cluster name that cluster in each packet that forgets pairs, by a
+ * last letter with the stage {@code PROPOSER}.
+ *
  * @param millis is at least the time of every deleted mark
  * @param cluster the last such cluster that has raised the floor, or {@link Letter#NO_CLUSTER}
  * @param inherited is at least the time of every mark that was deleted before that cluster began

@@ -14,6 +14,8 @@ import org.raftactors.internal.core.step.StepBound;
  *
  * <p>Its bytes are the version, the number of its kind, and the components of its record in their
  * order, as {@link Out} writes them.
+ *
+ * <p>The kinds 8 to 12 came with format level 5, kind 13 with level 6, and kind 14 with level 7.
  */
 public sealed interface Command {
 

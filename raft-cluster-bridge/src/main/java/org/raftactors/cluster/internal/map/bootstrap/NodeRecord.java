@@ -12,6 +12,9 @@ import java.util.stream.Stream;
  * The bond that makes the initial nodes one cluster. Minted once, the same on every node, never
  * changed.
  *
+ * <p>The id of a cluster that begins with an even backup has the UUID version 8 instead of 4. A
+ * restored cluster inherits the last twelve digits of its id from the backup.
+ *
  * @param clusterId random
  * @param partitions number of partitions that the keys are spread over
  * @param stores the id of each initial node's store, by node id

@@ -13,6 +13,11 @@ import org.raftactors.cluster.internal.support.settings.ClusterKind;
  * Events that a node writes down about itself. An initial node has two in the life of its store,
  * and a third one if its cluster begins with a backup; a node that joins later has one. The last
  * event of a node that has left its cluster says so. A recovery begins the record anew.
+ *
+ * <p>Each event is CBOR with a version, so that a release which would misunderstand it refuses to
+ * start. Version 1 is for a cluster that begins empty, 2 for one that begins with a backup, 3 for a
+ * join or a leave, 4 for a recovery, 5 for a backup whose partitions were changed, and 6 for a
+ * cluster with a kind.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({

@@ -28,6 +28,17 @@ import org.raftactors.persistence.rocksdb.internal.files.OwnFiles;
  * store notices within about a second if its directory is deleted, moved or unmounted. It notices
  * single deleted files only when it next reads them, which may be as late as its next start.
  *
+ * <p>The store's files are those of RocksDB, the segments {@code GENERATION.segment}, a freed
+ * segment {@code *.segment.trash}, a new one {@code next.segment.new}, the {@code HIGH-WATER-MARK},
+ * the unreadable end of a log {@code *.log.unreadable}, and the marker {@code DAMAGED}, which keeps
+ * a damaged store closed.
+ *
+ * <p>A replica's snapshots are {@code snapshots/c-CLUSTER/PARTITION/REPLICA/INDEX-TERM.snapshot},
+ * beside the empty file of {@code Outvoted}. The sources of merges are in {@code
+ * snapshots/staged-STORE}. A backup waits in {@code restored/backup}, and a failed restore leaves
+ * {@code restored/pending}, which keeps the node from beginning empty. The empty file {@code
+ * LEVEL-8} spares a start the wait for all nodes.
+ *
  * @param store the directory of the store
  */
 public record NodeDirectory(Path store) {

@@ -28,6 +28,10 @@ import org.rocksdb.WriteOptions;
  *
  * <p>The format version is stored as an int, and the store id as two longs, all big-endian. {@link
  * StoreKeys} has the keys of these entries. Each persistence id has an {@link IdEntry}.
+ *
+ * <p>In version 2, each batch goes through RocksDB's write-ahead log, and each event is a row. In
+ * version 3, each batch is a frame of a segment. The setting {@code log-form} chooses between them.
+ * That concerns only the node's own disk, so it needs no format level.
  */
 public final class MetaTable {
 
