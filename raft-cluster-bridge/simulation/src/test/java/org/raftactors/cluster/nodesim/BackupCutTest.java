@@ -197,6 +197,32 @@ class BackupCutTest {
   }
 
   @Test
+  void backup_succeeds_whenItsNodesAreOnDifferentContinents() throws IOException {
+    start(3);
+    Duration oneWay = Duration.ofMillis(160);
+    cluster
+        .site
+        .network()
+        .watch(
+            (message, delivery) ->
+                message instanceof ArchiveMessage
+                    ? to -> cluster.world.after(oneWay, () -> delivery.accept(to))
+                    : delivery);
+
+    assertThat(writesIn(new Reading(cluster.node(1)).finish())).containsExactly(1);
+  }
+
+  @Test
+  void backup_succeeds_whenOnlyAMajorityReturnsAfterACrash() throws IOException {
+    start(3);
+    cluster.site.machines().forEach(Machine::kill);
+    cluster.node(3).retire();
+    cluster.start();
+
+    assertThat(writesIn(new Reading(cluster.node(1)).finish())).containsExactly(1);
+  }
+
+  @Test
   void backup_failsWithoutAPause_whenAPartitionHasNoMajority() throws IOException {
     start(3);
     cluster.ask(node -> node.cluster().partitions().replicate(new PartitionId(1), 2));

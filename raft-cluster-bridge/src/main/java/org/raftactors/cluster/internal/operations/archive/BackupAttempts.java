@@ -117,7 +117,7 @@ final class BackupAttempts {
   private final BooleanSupplier cancelled;
   private final Map<PartitionId, Map<NodeId, Failures>> failures = new HashMap<>();
   private final Map<NodeId, Integer> failuresOfNodes = new HashMap<>();
-  private boolean areNodesSlow;
+  private int failedPauses;
 
   BackupAttempts(
       Surroundings node,
@@ -195,7 +195,7 @@ final class BackupAttempts {
 
   private void note(Obstacle obstacle) {
     boolean isOfPause = obstacle.text().startsWith(NO_INSTANT);
-    areNodesSlow |= isOfPause;
+    failedPauses += isOfPause ? 1 : 0;
     if (obstacle.partition != null
         && obstacle.node != null
         && !obstacle.text().endsWith(BackupKeeper.BUSY)) {
@@ -243,9 +243,12 @@ final class BackupAttempts {
         takers.put(partition.id(), takerOf(partition, cluster.holders(partition.id()), paused));
       }
     }
+    Duration limit = node.settings().pauseLimit(failedPauses > 0);
+    // Distant nodes need most of the pause to answer. Busy nodes need half of it to resume in time.
+    int percent = failedPauses > 0 && failedPauses % 2 == 0 ? 90 : 50;
     BackupCut cut = new BackupCut(node, keeper, map, takers, within, cancelled);
     try {
-      cut.take(paused, node.settings().pauseLimit(areNodesSlow), confirmed);
+      cut.take(paused, limit, limit.multipliedBy(percent).dividedBy(100), confirmed);
       return cut;
     } catch (Obstacle | InterruptedException | RuntimeException e) {
       cut.release();

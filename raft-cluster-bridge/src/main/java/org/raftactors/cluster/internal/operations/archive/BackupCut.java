@@ -96,15 +96,21 @@ final class BackupCut implements SnapshotSet {
    * Returns when all snapshots are stored.
    *
    * @param paused the nodes that are to pause, which include the takers
+   * @param patience the longest time for which the pause waits for a node
    * @param confirmed gives a map with all changes that were decided before it was asked
    */
-  void take(List<NodeId> paused, Duration maxPause, Supplier<CompletionStage<ClusterMap>> confirmed)
+  void take(
+      List<NodeId> paused,
+      Duration maxPause,
+      Duration patience,
+      Supplier<CompletionStage<ClusterMap>> confirmed)
       throws Obstacle, InterruptedException {
     awaitTakers();
     var targets = new AtomicReference<Cut>();
     Pausing.Backup backup =
         new Pausing.Backup(
             id,
+            patience,
             (early, place) -> {
               targets.set(early);
               return shares.getOrDefault(paused.get(place), List.of()).stream()

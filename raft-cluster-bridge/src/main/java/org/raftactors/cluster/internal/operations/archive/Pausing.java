@@ -28,10 +28,11 @@ record Pausing(
   /**
    * A backup needs its targets before any node resumes.
    *
+   * @param patience the longest time until the nodes resume without those that have not answered
    * @param indexes gives those for the node at a place of the list, from the log ends that the
    *     nodes have named as they paused
    */
-  record Backup(long id, BiFunction<Cut, Integer, List<Long>> indexes) {}
+  record Backup(long id, Duration patience, BiFunction<Cut, Integer, List<Long>> indexes) {}
 
   private static final ArchiveMessage.Paused SILENT =
       new ArchiveMessage.Paused(WriteGate.NO_PAUSE, Optional.empty());
@@ -47,7 +48,10 @@ record Pausing(
     List<CompletableFuture<ArchiveMessage.Paused>> pauses =
         nodes.stream().map(this::pause).toList();
     return process
-        .completeOnTimeout(all(pauses).thenApply(done -> true), false, maxPause.dividedBy(2))
+        .completeOnTimeout(
+            all(pauses).thenApply(done -> true),
+            false,
+            backup.map(Backup::patience).orElse(maxPause.dividedBy(2)))
         .thenCompose(
             complete -> {
               // All numbers are taken before any node resumes. A later answer must not count.
