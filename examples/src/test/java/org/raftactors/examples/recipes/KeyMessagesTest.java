@@ -3,6 +3,8 @@ package org.raftactors.examples.recipes;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.raftactors.PlainCodecs.TEXT;
 import static org.raftactors.examples.recipes.Notes.keysOf;
 
 import java.io.ByteArrayOutputStream;
@@ -21,13 +23,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -56,11 +63,12 @@ import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.embedding.PekkoMembers;
 import org.raftactors.examples.embedding.TicketOperators;
+import org.raftactors.fixtures.BackupSource;
 import org.raftactors.fixtures.Retry;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.commands.backup.BackupSource;
-import org.raftactors.internal.commands.backup.BackupStream;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */
@@ -555,6 +563,68 @@ class KeyMessagesTest {
   }
 
   @Test
+  void hold_coversTimersAndUnnamedKeysButNoNewApplication(@TempDir Path scratch) throws Exception {
+    var codecs = new Codecs<>(TEXT, TEXT, TEXT);
+    var isRestored = new AtomicBoolean();
+    Function<ActorSystem<?>, RaftApplication<String, String, String>> application =
+        system ->
+            RaftApplication.of(
+                codecs, StateStore.get(system).recording(new Overdue(isRestored.get())));
+    Function<ActorSystem<?>, NamedApplication<String, String, String>> more =
+        system -> NamedApplication.of("more", 1, application.apply(system));
+    start(
+        TestCluster.builderPerSystem(application::apply)
+            .namedPerSystem(system -> isRestored.get() ? List.of(more.apply(system)) : List.of())
+            .nodes(1));
+    Path backup =
+        unevenBackup(
+            cluster,
+            scratch,
+            () -> {
+              run(A + " send " + B + " note 1");
+              awaitNotes(B, A + ":1 ");
+              cluster
+                  .await(client.setTimer(B, "t", Instant.EPOCH, B + " note due"))
+                  .resultOrThrow();
+            });
+    cluster.wipe(node);
+    Restore.restore(backup, cluster.directory(node));
+    isRestored.set(true);
+    cluster.start(node);
+    use(node);
+    eventually(() -> assertThat(findings()).contains("messages-differ"));
+
+    var main = cluster.client(node, application.apply(cluster.system(node)));
+    var other = cluster.client(node, more.apply(cluster.system(node)));
+    assertAll(
+        () -> assertThat(notes(B)).isEqualTo(A + ":1 "),
+        () ->
+            assertThat(causeOf(main.propose(A, A + " note held")))
+                .isEqualTo(RejectCause.MESSAGES_DIFFER),
+        () ->
+            cluster
+                .await(other.proposeOnce(A, A + " note free", RequestId.of("1", "")))
+                .resultOrThrow());
+  }
+
+  /** Keeps a timer pending until the restore, which then finds it overdue. */
+  private record Overdue(boolean isRestored) implements DiskMachine<String, String, String> {
+
+    @Override
+    public String apply(ApplyContext context, String command, DiskState state) {
+      if (command.endsWith(" due") && !isRestored) {
+        throw new IllegalStateException("not yet");
+      }
+      return new Notes().apply(context, command, state);
+    }
+
+    @Override
+    public String query(String key, DiskState state) {
+      return new Notes().query(key, state);
+    }
+  }
+
+  @Test
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws Exception {
     start(1);
 
@@ -644,7 +714,7 @@ class KeyMessagesTest {
           }
         };
     Path file = scratch.resolve("backup");
-    try (InputStream in = new BackupStream(source, System.currentTimeMillis())) {
+    try (InputStream in = source.stream(System.currentTimeMillis())) {
       BackupFile.write(in, file);
     }
     return file;

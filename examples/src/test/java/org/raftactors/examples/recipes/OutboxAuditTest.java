@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftClient;
@@ -63,6 +65,11 @@ class OutboxAuditTest {
     cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests, ""))).resultOrThrow();
   }
 
+  /** An operator reaches a held key in this way. */
+  private void runWithoutId(Command command) {
+    cluster.await(client.propose(command)).resultOrThrow();
+  }
+
   private void awaitBalance(String account, long available, long inFlight) {
     eventually(
         () ->
@@ -91,7 +98,10 @@ class OutboxAuditTest {
   @Tag("nodes")
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
     restoreAnUnevenBackup(scratch);
-    run(new Send(A, B, 5)); // It has the number 1 again.
+    assertThat(cluster.await(client.proposeOnce(new Send(A, B, 5), RequestId.of("held", ""))))
+        .isInstanceOfSatisfying(
+            Rejection.class, it -> assertThat(it.cause()).isEqualTo(RejectCause.MESSAGES_DIFFER));
+    runWithoutId(new Send(A, B, 5)); // It has the number 1 again.
     PartitionId first = new PartitionId(1);
     List<StalledPair> pairs = cluster.await(operator().stalledPairs());
     assertThat(pairs)
@@ -101,8 +111,8 @@ class OutboxAuditTest {
             new StalledPair(new PartitionId(2), B, A, false, 1, 1, 0, 2, Optional.empty()));
 
     pairs.forEach(pair -> cluster.await(operator().redeliverOld(pair)));
-    run(new Send(B, A, 7));
-    run(new Send(A2, B2, 3));
+    runWithoutId(new Send(B, A, 7));
+    runWithoutId(new Send(A2, B2, 3));
 
     awaitBalance(A, 102, 0);
     awaitBalance(B, 88, 0);
@@ -110,6 +120,7 @@ class OutboxAuditTest {
     awaitBalance(A2, 96, 1);
     eventually(() -> assertThat(findings()).doesNotContain("messages-differ"));
     assertThat(cluster.await(operator().auditPairs())).isEmpty();
+    run(new Send(A, B, 1));
   }
 
   @Test
@@ -118,7 +129,7 @@ class OutboxAuditTest {
   void reusedNumbers_areDroppedInTurn_afterAnUnevenBackup(@TempDir Path scratch)
       throws IOException {
     restoreAnUnevenBackup(scratch);
-    List.of(1, 2, 4).forEach(amount -> run(new Send(A, B, amount)));
+    List.of(1, 2, 4).forEach(amount -> runWithoutId(new Send(A, B, amount)));
 
     for (int number = 1; number <= 2; number++) {
       var pair =
@@ -134,13 +145,13 @@ class OutboxAuditTest {
     awaitBalance(B, 94, 0);
     awaitBalance(A, 93, 3);
 
-    run(new Send(B, A, 7)); // Its target lacks the message before it.
+    runWithoutId(new Send(B, A, 7)); // Its target lacks the message before it.
     var ahead = new StalledPair(new PartitionId(2), B, A, false, 2, 1, 0, 2, Optional.empty());
     assertThat(cluster.await(operator().dropMessage(ahead))).isTrue();
-    run(new Send(A, B, 1));
+    runWithoutId(new Send(A, B, 1));
     awaitBalance(B, 88, 7);
     assertThat(cluster.await(operator().dropMessage(ahead))).as("a retry").isTrue();
-    run(new Send(B, A, 8));
+    runWithoutId(new Send(B, A, 8));
     awaitBalance(A, 100, 3);
   }
 

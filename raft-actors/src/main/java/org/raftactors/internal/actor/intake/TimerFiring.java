@@ -37,6 +37,9 @@ final class TimerFiring {
   /** The time of the log may leap ahead of the monotonic one. */
   private static final long LONGEST_WAIT_MILLIS = 60_000;
 
+  /** A due command may belong to a key that the audit will hold, and its end is no input here. */
+  private static final long AUDIT_WAIT_MILLIS = 500;
+
   private final ActorContext<RaftPartition.Command> context;
   private final Incarnation<?, ?, ?> incarnation;
   private final RaftCore core;
@@ -79,7 +82,9 @@ final class TimerFiring {
         && isRoundOver()
         && core.machine().condition(now) == MachineCondition.SERVING) {
       long logMillis = core.clock().logTimeMillis(now);
-      if (nextDueMillis <= logMillis) {
+      if (nextDueMillis <= logMillis && intake.awaitsAudit(incarnation.tenancy())) {
+        schedule(nextDueMillis, AUDIT_WAIT_MILLIS);
+      } else if (nextDueMillis <= logMillis) {
         asking = true;
         incarnation
             .host()

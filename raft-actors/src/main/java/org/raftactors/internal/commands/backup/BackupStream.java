@@ -34,7 +34,7 @@ public final class BackupStream extends InputStream {
   /** Longest silence on the stream while a snapshot is being taken. */
   private static final long SILENCE_MILLIS = 2_000;
 
-  private final ProcessEnvironment process;
+  private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
   private final BackupSelection source;
   private final long silenceMillis;
   private final Map<PartitionId, Long> lastSections = new HashMap<>();
@@ -50,26 +50,8 @@ public final class BackupStream extends InputStream {
   private long written;
   private boolean atEnd;
 
-  /**
-   * Begins a backup; nothing is asked for before the first byte is read.
-   *
-   * @param source the cluster to back up
-   * @param createdAtMillis the time
-   */
-  public BackupStream(BackupSource source, long createdAtMillis) {
-    this(source, createdAtMillis, SILENCE_MILLIS);
-  }
+  BackupStream(BackupSelection source, long createdAtMillis, long silenceMillis) {
 
-  BackupStream(BackupSource source, long createdAtMillis, long silenceMillis) {
-    this(ProcessEnvironment.ofCaller(), new FixedSelection(source), createdAtMillis, silenceMillis);
-  }
-
-  private BackupStream(
-      ProcessEnvironment process,
-      BackupSelection source,
-      long createdAtMillis,
-      long silenceMillis) {
-    this.process = process;
     this.source = source;
     this.silenceMillis = silenceMillis;
     int version =
@@ -95,8 +77,7 @@ public final class BackupStream extends InputStream {
    * @return the backup
    */
   public static BackupStream of(BackupSelection selection, long createdAtMillis) {
-    return new BackupStream(
-        ProcessEnvironment.ofCaller(), selection, createdAtMillis, SILENCE_MILLIS);
+    return new BackupStream(selection, createdAtMillis, SILENCE_MILLIS);
   }
 
   @Override
@@ -178,7 +159,7 @@ public final class BackupStream extends InputStream {
   }
 
   /** Puts the failure of a stage into words, without what the stage has put around it. */
-  static String reason(Throwable wrapped) {
+  private static String reason(Throwable wrapped) {
     Throwable cause = wrapped.getCause() == null ? wrapped : wrapped.getCause();
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }

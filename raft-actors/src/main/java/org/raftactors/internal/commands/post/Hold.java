@@ -1,8 +1,10 @@
 package org.raftactors.internal.commands.post;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.support.util.KeySpace;
@@ -25,20 +27,25 @@ public record Hold(
   public static final Hold NONE = new Hold(false, true, Set.of(), Set.of(), Set.of());
   public static final Hold UNAUDITED = new Hold(true, true, Set.of(), Set.of(), Set.of());
 
-  /** Holds both keys of some pairs. */
-  public static Hold of(List<Letter> misfits, boolean isWhole, KeySpace space) {
-    Set<List<String>> pairs = misfits.stream().map(Letter::pair).collect(Collectors.toSet());
-    Set<String> keys = pairs.stream().flatMap(List::stream).collect(Collectors.toSet());
+  /**
+   * Holds both keys of some pairs. The relay and the repairs of an outbox are plain proposals for
+   * these keys, so its keys are held only by the positions that exactly-once requests name.
+   */
+  public static Hold of(
+      List<Letter> inRows, List<Letter> inOutboxes, boolean isWhole, KeySpace space) {
     return new Hold(
         false,
         isWhole,
-        pairs,
-        keys,
-        keys.stream().map(space::position).collect(Collectors.toSet()));
+        inRows.stream().map(Letter::pair).collect(toSet()),
+        inRows.stream().flatMap(it -> it.pair().stream()).collect(toSet()),
+        Stream.concat(inRows.stream(), inOutboxes.stream())
+            .flatMap(it -> it.pair().stream())
+            .map(space::position)
+            .collect(toSet()));
   }
 
   public boolean isEmpty() {
-    return isWhole && pairs.isEmpty();
+    return isWhole && positions.isEmpty();
   }
 
   /**
@@ -49,7 +56,8 @@ public record Hold(
    */
   public boolean rejects(@Nullable String key, @Nullable Long position) {
     return !isWhole
-        || (key != null ? keys.contains(key) : position != null && positions.contains(position));
+        || (key != null && keys.contains(key))
+        || (position != null && positions.contains(position));
   }
 
   /** Tells whether a message must wait. That of a differing pair fits only after its repair. */

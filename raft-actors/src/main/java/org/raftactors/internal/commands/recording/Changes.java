@@ -249,6 +249,13 @@ public final class Changes {
         changes, true, (kind, key, first, second, mark) -> visitor.visit(kind, key, first, second));
   }
 
+  /** Returns the key of each change. */
+  public static List<String> keysOf(byte[] changes) {
+    List<String> keys = new ArrayList<>();
+    read(changes, (kind, key, first, second) -> keys.add(Wtf8.decode(key, 0, key.length)));
+    return keys;
+  }
+
   /** The same for a replica, which can use the marks, and stores no direct message. */
   public static void readWithMarks(byte[] changes, MarkVisitor visitor) {
     read(changes, false, visitor);

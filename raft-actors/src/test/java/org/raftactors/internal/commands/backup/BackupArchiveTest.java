@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.fixtures.BackupSource;
 import org.raftactors.internal.commands.snapshot.SnapshotFiles;
 import org.raftactors.internal.support.util.PosixFiles;
 import org.raftactors.snapshot.SnapshotStore;
@@ -134,10 +135,9 @@ class BackupArchiveTest {
 
   private BackupArchive.Source backup(String cluster, long hour) {
     return () ->
-        new BackupStream(
-            new OnePartition(
-                cluster, SnapshotFiles.content(SnapshotFiles.bytes(root, cluster, 1, 10, 100))),
-            at(hour).toEpochMilli());
+        new OnePartition(
+                cluster, SnapshotFiles.content(SnapshotFiles.bytes(root, cluster, 1, 10, 100)))
+            .stream(at(hour).toEpochMilli());
   }
 
   private static Instant at(long hour) {

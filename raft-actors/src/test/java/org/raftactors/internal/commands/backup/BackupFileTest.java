@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
+import org.raftactors.fixtures.BackupSource;
 import org.raftactors.internal.commands.snapshot.SnapshotFiles;
 import org.raftactors.snapshot.SnapshotStore;
 
@@ -73,7 +74,7 @@ class BackupFileTest {
   }
 
   private static byte[] bytes(BackupSource source) throws IOException {
-    try (InputStream stream = new BackupStream(source, 1_700_000_000_000L, 5)) {
+    try (InputStream stream = new BackupStream(source.selection(), 1_700_000_000_000L, 5)) {
       return stream.readAllBytes();
     }
   }
@@ -91,7 +92,7 @@ class BackupFileTest {
   @Test
   void backup_isReadBack() throws IOException {
     Source source = source(100_000, 0, 200_000);
-    BackupContents written = BackupFile.write(new BackupStream(source, 1_700_000_000_000L), file);
+    BackupContents written = BackupFile.write(source.stream(1_700_000_000_000L), file);
     assertThat(written.parts()).hasSize(3);
     assertThat(written.parts().get(2).partition()).isEqualTo(new PartitionId(3));
     assertThat(written.parts().get(2).position().index()).isEqualTo(30);
@@ -213,7 +214,7 @@ class BackupFileTest {
                 : CompletableFuture.failedStage(new IOException("its disk is full"));
           }
         };
-    assertThatThrownBy(() -> BackupFile.write(new BackupStream(failing, 1), file))
+    assertThatThrownBy(() -> BackupFile.write(failing.stream(1), file))
         .isInstanceOf(UnusableBackupException.class)
         .hasMessageContaining("given up: p2: its disk is full");
     assertThat(file).doesNotExist();
@@ -256,7 +257,7 @@ class BackupFileTest {
                 });
           }
         };
-    assertThatThrownBy(() -> BackupFile.write(new BackupStream(shrinking, 1), file))
+    assertThatThrownBy(() -> BackupFile.write(shrinking.stream(1), file))
         .isInstanceOf(UnusableBackupException.class);
   }
 
@@ -264,9 +265,9 @@ class BackupFileTest {
   void existingBackup_isNotOverwritten_unlessACrashLeftItUnfinished() throws IOException {
     Source source = source(300);
     Files.writeString(root.resolve("b.backup" + BackupFile.UNFINISHED), "x".repeat(100_000));
-    BackupContents written = BackupFile.write(new BackupStream(source, 1), file);
+    BackupContents written = BackupFile.write(source.stream(1), file);
     assertThat(BackupFile.verify(file)).isEqualTo(written);
-    assertThatThrownBy(() -> BackupFile.write(new BackupStream(source, 2), file))
+    assertThatThrownBy(() -> BackupFile.write(source.stream(2), file))
         .isInstanceOf(FileAlreadyExistsException.class)
         .hasMessageContaining(file.toString());
     assertThat(BackupFile.verify(file)).isEqualTo(written);
@@ -277,13 +278,13 @@ class BackupFileTest {
     Source source = source(300);
     boolean[] tried = {false};
     InputStream slow =
-        new FilterInputStream(new BackupStream(source, 1)) {
+        new FilterInputStream(source.stream(1)) {
           @Override
           public int read(byte[] into) throws IOException {
             int read = super.read(into);
             if (!tried[0]) {
               tried[0] = true;
-              assertThatThrownBy(() -> BackupFile.write(new BackupStream(source, 2), file))
+              assertThatThrownBy(() -> BackupFile.write(source.stream(2), file))
                   .hasMessageContaining(BackupFile.UNFINISHED + ": it is being written");
             }
             return read;
@@ -313,8 +314,7 @@ class BackupFileTest {
 
   @Test
   void newFile_isNotOverwritten_whenItAppearsMeanwhile() throws IOException {
-    InputStream stream =
-        atItsEnd(new BackupStream(source(300), 1), () -> writeText(file, "somebody else's"));
+    InputStream stream = atItsEnd(source(300).stream(1), () -> writeText(file, "somebody else's"));
     assertThatThrownBy(() -> BackupFile.write(stream, file))
         .isInstanceOf(FileAlreadyExistsException.class)
         .hasMessageContaining(file.toString());
@@ -325,10 +325,10 @@ class BackupFileTest {
   @Test
   void backupWithTwoNames_isNotHarmed_byTheNextOne() throws IOException {
     Source source = source(300);
-    BackupContents first = BackupFile.write(new BackupStream(source, 1), file);
+    BackupContents first = BackupFile.write(source.stream(1), file);
     Files.createLink(root.resolve("b.backup" + BackupFile.UNFINISHED), file);
     Path kept = Files.move(file, root.resolve("kept.backup"));
-    BackupContents second = BackupFile.write(new BackupStream(source, 2), file);
+    BackupContents second = BackupFile.write(source.stream(2), file);
     assertThat(BackupFile.verify(kept)).isEqualTo(first);
     assertThat(BackupFile.verify(file)).isEqualTo(second);
   }
@@ -385,7 +385,7 @@ class BackupFileTest {
         };
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     int fillers = 0;
-    try (BackupStream stream = new BackupStream(slow, 1, 5)) {
+    try (BackupStream stream = new BackupStream(slow.selection(), 1, 5)) {
       byte[] buffer = new byte[64];
       for (int read = stream.read(buffer); read >= 0; read = stream.read(buffer)) {
         all.write(buffer, 0, read);
@@ -444,7 +444,7 @@ class BackupFileTest {
           }
         };
     long total = 0;
-    try (BackupStream stream = new BackupStream(large, 1)) {
+    try (BackupStream stream = large.stream(1)) {
       byte[] buffer = new byte[1 << 20];
       for (int read = stream.read(buffer); read >= 0; read = stream.read(buffer)) {
         total += read;

@@ -26,8 +26,7 @@ import org.raftactors.admin.internal.commandline.ClientCredentials;
 import org.raftactors.admin.internal.http.FakeNode;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.fixtures.Await;
-import org.raftactors.internal.commands.backup.BackupSource;
-import org.raftactors.internal.commands.backup.BackupStream;
+import org.raftactors.fixtures.BackupSource;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
@@ -140,7 +139,7 @@ class AdminToolTest {
   @Test
   void routesBelowAPath_areReached_whenTheAddressHasThatPath() throws Exception {
     String server = fake.serveBelow(system, "admin");
-    fake.nextBackup = new BackupStream(new Source(List.of()), 1);
+    fake.nextBackup = new Source(List.of()).stream(1);
     String file = directory.resolve("b").toString();
 
     assertThat(admin("backup", "--out", file, "--nodes", server + "/admin/")).as(err()).isZero();
@@ -153,14 +152,14 @@ class AdminToolTest {
 
   @Test
   void backup_isWrittenVerifiedAndRestoredOnce() throws Exception {
-    fake.nextBackup = new BackupStream(new Source(List.of()), 1);
+    fake.nextBackup = new Source(List.of()).stream(1);
     String file = directory.resolve("b").toString();
     assertThat(admin("backup", "--out", file)).as(err()).isZero();
     assertThat(out()).contains("of cluster the-cluster");
     assertThat(admin("verify", file)).isZero();
     assertThat(out()).contains("whole and undamaged");
 
-    fake.nextBackup = new BackupStream(new Source(List.of()), 1);
+    fake.nextBackup = new Source(List.of()).stream(1);
     assertThat(admin("backup", "--out", file)).isEqualTo(1);
     assertThat(err()).contains(file, "never written over");
 
@@ -180,7 +179,7 @@ class AdminToolTest {
     Path file = directory.resolve("b");
     assertThat(admin("backup", "--out", file.toString())).isEqualTo(1);
     assertThat(err()).contains(node, "503", "has not started");
-    fake.nextBackup = new BackupStream(new Source(List.of(new PartitionId(1))), 1);
+    fake.nextBackup = new Source(List.of(new PartitionId(1))).stream(1);
     assertThat(admin("backup", "--out", file.toString())).isEqualTo(1);
     assertThat(err()).contains(node, "given up: p1: it knows no leader", "no node");
     assertThat(directory).isEmptyDirectory();

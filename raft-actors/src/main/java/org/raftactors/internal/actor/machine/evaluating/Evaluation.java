@@ -24,6 +24,7 @@ import org.raftactors.internal.actor.machine.applying.EntryContext;
 import org.raftactors.internal.actor.machine.applying.ExactlyOnceApplier;
 import org.raftactors.internal.commands.post.Declined;
 import org.raftactors.internal.commands.post.DirectPath;
+import org.raftactors.internal.commands.post.Hold;
 import org.raftactors.internal.commands.post.Post;
 import org.raftactors.internal.commands.recording.Changes;
 import org.raftactors.internal.commands.recording.Recorder;
@@ -468,15 +469,15 @@ public final class Evaluation<C, R> {
             ? context.of(body, place, () -> applier.secureRandom)
             : context.of(body, place);
     Trace parent = WaitingCommand.tracesOf(round.waiters().get(request.place)).at(place);
-    return traced(
-        applier.span(parent, command, delivery != null),
-        changes,
-        () -> {
-          if (isHeld(request, place, command)) {
-            throw new Declined(RejectCause.MESSAGES_DIFFER);
-          }
-          return resultOf(request, key, at, command, hasCaller, changes);
-        });
+    Verdict.Run run =
+        traced(
+            applier.span(parent, command, delivery != null),
+            changes,
+            () -> resultOf(request, key, at, command, hasCaller, changes));
+    if (isHeld(delivery, place, run)) {
+      throw new Declined(RejectCause.MESSAGES_DIFFER);
+    }
+    return run;
   }
 
   private Verdict.Run traced(Tracing.Span span, Changes changes, Supplier<byte @Nullable []> run) {
@@ -537,15 +538,17 @@ public final class Evaluation<C, R> {
     return bytes;
   }
 
-  /** The outcome of a call is a fact, which a held key must still learn. */
-  private boolean isHeld(Request request, int place, C command) {
-    Packet packet = request.body().packet();
+  /**
+   * Only its changes show all keys of a command. The outcome of a call is a fact, which a held key
+   * must still learn.
+   */
+  private boolean isHeld(@Nullable Packet packet, int place, Verdict.Run run) {
+    Hold hold = applier.check.hold();
     if (packet != null) {
-      return packet.kind() == Packet.Kind.DELIVER
-          && applier.check.hold().rejects(packet.letters().get(place));
+      return packet.kind() == Packet.Kind.DELIVER && hold.rejects(packet.letters().get(place));
     }
-    boolean isPlain = request.entry.kind() == EntryKind.COMMAND;
-    return applier.check.isHeld(command, isPlain ? null : request.read.entry().position());
+    return !hold.isEmpty()
+        && Changes.keysOf(run.changes()).stream().anyMatch(key -> hold.rejects(key, null));
   }
 
   /** Throws if the command's key is suspended. */

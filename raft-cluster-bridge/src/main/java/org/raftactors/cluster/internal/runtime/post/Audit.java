@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.StalledPair;
@@ -65,6 +66,9 @@ public final class Audit {
   /** By the name of each application that has been audited. */
   private final Map<Optional<String>, Hold> holds = new ConcurrentHashMap<>();
 
+  /** Null until an audit has ended. An application that it has not met is new, and lost nothing. */
+  private volatile @Nullable Hold ofOthers;
+
   // The monitor guards these fields.
   private final Map<Pairs, List<Letter>> misfits = new LinkedHashMap<>();
   private final Set<Pairs> cutShort = new HashSet<>();
@@ -100,7 +104,7 @@ public final class Audit {
         || (partition != null && partition.name().isPresent() && partition.part().isEmpty())) {
       return Hold.NONE;
     }
-    Hold known = partition == null ? null : holds.get(partition.application());
+    Hold known = partition == null ? null : holds.getOrDefault(partition.application(), ofOthers);
     return known != null ? known : awaitsAudit() ? Hold.UNAUDITED : Hold.NONE;
   }
 
@@ -112,12 +116,22 @@ public final class Audit {
     return isUneven() && state.hold(state.routingMap()).awaitsAudit();
   }
 
-  /** An outbox hides its messages in the application's commands, so its keys are not held. */
-  private void hold(Pairs pairs, List<Letter> found, boolean isWhole) {
-    NodeCarrier carrier = pairs.carrier();
-    if (isUneven() && carrier.outbox() == null && carrier.named() == null) {
-      Hold hold = Hold.of(found, isWhole, carrier.keys());
-      audited.get().getOrDefault(pairs, List.of()).forEach(it -> holds.put(it.application(), hold));
+  private void hold(Pairs changed) {
+    NodeCarrier carrier = changed.carrier();
+    if (isUneven() && carrier.named() == null) {
+      Pairs inRows = new Pairs(carrier.with(null, null), changed.heaviestQuery());
+      List<Letter> inOutboxes =
+          misfits.keySet().stream()
+              .filter(it -> it.carrier().equals(carrier.with(null, it.carrier().outbox())))
+              .filter(it -> !it.equals(inRows))
+              .flatMap(it -> misfitsOf(it).stream())
+              .toList();
+      Hold hold =
+          Hold.of(misfitsOf(inRows), inOutboxes, !cutShort.contains(inRows), carrier.keys());
+      audited
+          .get()
+          .getOrDefault(inRows, List.of())
+          .forEach(it -> holds.put(it.application(), hold));
     }
   }
 
@@ -177,8 +191,8 @@ public final class Audit {
     if (hasReadAll) {
       var unused = found.size() >= Pairs.MOST_FOUND ? cutShort.add(pairs) : cutShort.remove(pairs);
     }
-    hold(pairs, found, !cutShort.contains(pairs));
     var unused = found.isEmpty() ? misfits.remove(pairs) : misfits.put(pairs, found);
+    hold(pairs);
     int count = misfits.values().stream().mapToInt(List::size).sum();
     Posts.get(system).misfitPairs().set(count);
     if (count > 0) {
@@ -236,6 +250,7 @@ public final class Audit {
 
   /** If the change of the map fails, the next start of a node only waits for its audit again. */
   private void finish() {
+    ofOthers = Hold.NONE;
     unaudited(false);
     if (awaitsAudit() && holds.values().stream().allMatch(Hold::isEmpty)) {
       var unused =
