@@ -190,7 +190,7 @@ class ForgottenPairsTest {
     eventually(() -> assertThat(admin(0, "rows", CLOSED)).contains("holds nothing"));
     String third = SENDERS.get(2);
     refuseUntilTooOld(second, third, third);
-    restore(backUp());
+    restore(KeyMessagesTest.unevenBackup(cluster, scratch, () -> {}));
     eventually(
         () ->
             assertThat(admin(0, "old-messages").lines().filter(line -> line.contains("too-old")))
