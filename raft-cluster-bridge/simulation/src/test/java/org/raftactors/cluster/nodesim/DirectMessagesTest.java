@@ -12,9 +12,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftProjection;
+import org.raftactors.cluster.StalledPair;
 import org.raftactors.internal.commands.history.KeyEvent;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -138,6 +140,24 @@ class DirectMessagesTest {
       assertThat(historyOf(node.cluster, BOB)).map(KeyEvent::number).containsOnly(0L);
       assertThat(node.cluster.explain().findings())
           .noneMatch(it -> it.code().startsWith("messages"));
+    }
+  }
+
+  @Test
+  void hold_stopsAPairUntilItsRelease_whenAllMessagesWereDirect() {
+    try (var node = paying(1)) {
+      node.propose(ANN, "add").resultOrThrow();
+      node.propose(ANN, "pay1").resultOrThrow();
+      var pair = new StalledPair(new PartitionId(1), ANN, BOB, true, 0, 0, 0, 0, Optional.empty());
+      node.cluster.ask(node.machine, at -> at.cluster().holdPair(pair));
+
+      node.propose(ANN, "pay2").resultOrThrow();
+      node.cluster.pass(5);
+      assertThat(node.countOf(BOB)).isOne();
+
+      node.cluster.ask(node.machine, at -> at.cluster().redeliver(pair));
+      node.cluster.pass(5);
+      assertThat(node.countOf(BOB)).isEqualTo(2);
     }
   }
 

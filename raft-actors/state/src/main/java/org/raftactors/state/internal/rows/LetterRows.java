@@ -32,7 +32,9 @@ record LetterRows(Call call) {
 
   /** Tells whether a state has a mark of a sent or received letter. */
   static boolean hasMarks(Reader reader, Spaces spaces) {
-    return Section.SENT.hasRows(reader, spaces) || Section.RECEIVED.hasRows(reader, spaces);
+    return Section.SENT.hasRows(reader, spaces)
+        || Section.RECEIVED.hasRows(reader, spaces)
+        || Section.STALLED.hasRows(reader, spaces); // A held pair may have had no letter.
   }
 
   /** Tells whether a state has a waiting letter with a trace. It may read all letters. */

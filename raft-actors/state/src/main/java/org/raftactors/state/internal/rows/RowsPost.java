@@ -355,7 +355,9 @@ final class RowsPost implements Post {
     } else if (call.isOnDraft()) {
       byte[] mark = call.notesMark(last.to()) ? LetterRows.recorded(last) : new byte[0];
       call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
-      if (bounded && !heldBack && !call.expectsDirect(last.to())) {
+      // A due command or an outcome is bounded on the direct path, but it has no caller to slow.
+      boolean isOwn = context.sender().filter(last.from()::equals).isPresent();
+      if (bounded && !isOwn && !heldBack && !call.expectsDirect(last.to())) {
         sentByCaller.accept(letter);
       }
       return;

@@ -3,6 +3,7 @@ package org.raftactors.state.internal.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.PlainCodecs.TEXT;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -134,6 +135,29 @@ class DirectPathTest {
 
     assertThat(new Round().take(hold).send("a", "b", "1").commit()).isEmpty();
     assertThat(new Round().send("a", "b", "2").send("a", "c", "3").commit()).containsExactly("3");
+  }
+
+  @Test
+  void hold_outlastsASnapshot_whenNoPairHasAMark() throws IOException {
+    leader.run(TestReplica.step(state -> state.of("a").put("any", TEXT, "")));
+    leader.take(Kind.HOLD_DIRECT, List.of(Letter.none("a", "b")));
+
+    leader.replica.restore(leader.replica.index, leader.replica.snapshot());
+
+    assertThat(new Round().send("a", "b", "1").commit()).isEmpty();
+  }
+
+  @Test
+  void relay_slowsNoCaller_forTheLettersOfDueCommands() {
+    List<String> counted = new ArrayList<>();
+    leader.post.watchCallers(letter -> counted.add(text(letter)));
+    target = (message, state) -> state.of("k").send("far", "fee");
+    schedule("bill", 0);
+
+    assertThat(new Round().due().commit()).containsExactly("bill");
+
+    assertThat(waiting()).containsExactly("fee");
+    assertThat(counted).isEmpty();
   }
 
   @Test
