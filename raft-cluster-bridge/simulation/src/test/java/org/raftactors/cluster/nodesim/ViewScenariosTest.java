@@ -133,6 +133,23 @@ class ViewScenariosTest {
   }
 
   @Test
+  void searchAfterAWrite_waitsForNoHeartbeat() {
+    try (var cluster = new ViewCluster(1, 3, BY_NUMBER).start()) {
+      cluster.fill(4);
+      for (Machine at : cluster.site.serving()) {
+        assertThat(cluster.firstAnswer(at, BY_NUMBER)).isEqualTo(FOUR);
+        for (int i = 0; i < 4; i++) {
+          cluster.write("k%s put r/0 v %s".formatted(i, i));
+          var found = cluster.send(at, client -> client.find(BY_NUMBER, Search.all()));
+          cluster.world.runFor(Duration.ofMillis(50));
+          assertThat(found).as("search %s on %s", i, at).isDone();
+          assertThat(textOf(found.join())).isEqualTo(FOUR);
+        }
+      }
+    }
+  }
+
+  @Test
   void deletedRows_leaveTheView_ifTheirPageWasCutShort() {
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER)) {
       cluster.bound("bytes of a view's write", 1).start();

@@ -10,10 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionGoneException;
+import org.raftactors.Read;
+import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.internal.commands.post.RowPage;
+import org.raftactors.internal.core.log.Payload;
 
 /**
  * Finds the end of all logs that a projection follows. An offset that {@linkplain Reach#covers
@@ -56,6 +61,21 @@ public final class Frontier {
   public boolean isOutdated(List<Token> tokens) {
     return logs.lineage().stream()
         .anyMatch(now -> tokens.stream().anyMatch(token -> now.hasEnded(token.partition())));
+  }
+
+  /**
+   * Makes all replicas learn that a token is committed. A runner may read a follower's log, and
+   * without further writes a follower would learn that only from the next heartbeat.
+   */
+  public void announce(Token token) {
+    var query = Payload.of(new RowPage.Query(new byte[0], new byte[0], -1).encode());
+    ReadLevel level = ReadLevel.atLeast(token);
+    Read read = new Read(query, level, true, system().ignoreRef(), token.generation());
+    try {
+      logs.replicas(token.partition()).forEach(replica -> replica.tell(read));
+    } catch (PartitionGoneException | IllegalArgumentException | IllegalStateException e) {
+      // The partition or this client has ended, which the wait for the runner finds out.
+    }
   }
 
   /** Returns a token of each partition, or a rejection. The stage never fails. */

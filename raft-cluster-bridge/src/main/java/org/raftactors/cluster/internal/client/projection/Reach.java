@@ -29,6 +29,11 @@ public final class Reach {
     return isOwn && tokens.stream().allMatch(this::covers);
   }
 
+  /** Returns the tokens up to which the logs have not been handled. */
+  public List<Token> lacking(List<Token> tokens) {
+    return tokens.stream().filter(token -> !covers(token)).toList();
+  }
+
   private boolean covers(Token token) {
     Token at = offset.tokens().get(token.partition());
     return at != null && at.index() >= token.index();

@@ -116,6 +116,7 @@ final class ViewSearch<V> {
       reject(obstacle);
     } else {
       reason = obstacle;
+      views.reachOf(status).lacking(tokens).forEach(views.frontier::announce);
       await();
     }
   }
