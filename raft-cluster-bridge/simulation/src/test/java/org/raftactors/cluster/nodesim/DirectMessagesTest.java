@@ -18,6 +18,8 @@ import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.internal.commands.history.KeyEvent;
+import org.raftactors.internal.commands.post.Hold;
+import org.raftactors.internal.commands.post.Posts;
 import org.raftactors.internal.support.util.KeySpace;
 
 /** What users see of the messages that a leader applies in the entries of their senders. */
@@ -158,6 +160,23 @@ class DirectMessagesTest {
       node.cluster.ask(node.machine, at -> at.cluster().redeliver(pair));
       node.cluster.pass(5);
       assertThat(node.countOf(BOB)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void dueCommand_waitsForTheAudit_afterAnUnevenRestore() {
+    try (var node = paying(1)) {
+      node.propose(BOB, "remind").resultOrThrow();
+      Posts posts = Posts.get(node.machine.process().system());
+
+      posts.holdBy(replica -> Hold.UNAUDITED);
+      node.cluster.pass(30);
+      assertThat(node.countOf(BOB)).isZero();
+
+      node.cluster.pass(30);
+      posts.holdBy(replica -> Hold.NONE);
+      node.cluster.pass(2);
+      assertThat(node.countOf(BOB)).isOne();
     }
   }
 

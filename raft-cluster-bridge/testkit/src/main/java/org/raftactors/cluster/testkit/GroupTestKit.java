@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.cluster.RaftGroup;
@@ -22,6 +24,9 @@ import org.raftactors.internal.support.process.TestClock;
  *
  * <p>It works with and without Pekko's {@code ManualTime}. A method that waits does so in real
  * time, and throws an {@link AssertionError} after a minute.
+ *
+ * <p>Half of the messages between keys wait in the log although the group could apply them at once,
+ * so that no test relies on an atomicity that a busy group does not have.
  *
  * <p>With {@code ManualTime}, log time begins at the time of day, and only {@code timePasses} moves
  * it. Scheduled commands, the lives of request ids, the limit of {@code readWhen}, the timeouts and
@@ -50,6 +55,7 @@ public final class GroupTestKit {
     this.system = system;
     this.name = name;
     this.group = Groups.get(system).named(name, replicas);
+    PathChoice.get(system).set(() -> ThreadLocalRandom.current().nextBoolean());
   }
 
   /**
