@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.internal.client.group.GroupLeader;
 import org.raftactors.cluster.internal.client.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.support.process.TestClock;
 
 /**
