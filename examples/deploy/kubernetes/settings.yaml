@@ -24,7 +24,7 @@ data:
     include required(classpath("raft-node-tls.conf"))
     include required(classpath("application.conf"))
 
-    # application.conf includes raft-node.conf, which has set the transport back to plain TCP.
+    # This overrides any transport that application.conf sets.
     pekko.remote.artery.transport = tls-tcp
 
     http-host = "0.0.0.0"

@@ -69,7 +69,7 @@ public record NodeConfig(
     }
     // As if application.conf included the file for TLS.
     Config tls = ConfigFactory.parseResources("raft-node-tls.conf");
-    return ConfigFactory.load(own.withoutPath("pekko.remote.artery.transport").withFallback(tls));
+    return ConfigFactory.load(own.withFallback(tls));
   }
 
   /** Reads the configuration file, and names its encoding if the parser cannot cope with it. */

@@ -44,6 +44,17 @@ class HostClusterTest {
     assertThat(HostCluster.isFormedByNodes(last)).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft-node", "raft-guest", "raft-remote"})
+  void include_keepsTls_afterItsVariantForTls(String name) {
+    String transport = "pekko.remote.artery.transport";
+    String plain = include(name + ".conf");
+
+    assertThat(config(plain).getString(transport)).isEqualTo("tcp");
+    assertThat(config(include(name + "-tls.conf"), plain).getString(transport))
+        .isEqualTo("tls-tcp");
+  }
+
   @Test
   void guestFile_setsNothingElseForTheHost() {
     assertThat(ConfigFactory.parseString(GUEST).withOnlyPath("pekko").entrySet())
