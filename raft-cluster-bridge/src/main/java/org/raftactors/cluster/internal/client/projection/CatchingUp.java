@@ -96,6 +96,7 @@ public final class CatchingUp {
 
     private void took(ReadResult<List<Token>> taken, Duration within) {
       if (taken instanceof ReadResult.Answered<List<Token>> tokens) {
+        tokens.result().forEach(frontier::announce);
         poll(tokens, within);
       } else if (taken instanceof Rejection no && no.retryCanHelp()) {
         last = no;
