@@ -27,10 +27,13 @@ public final class SendWindows {
   private static final StepBound LARGEST =
       new StepBound("bytes in a window of letters", 8 * Letter.MAX_WEIGHT, 1 << 10);
 
-  /** No letter is lighter. A window begins with two letters, and at most doubles at a time. */
+  /** No letter is lighter. A window begins with two letters. */
   private static final long SMALLEST = 128;
 
   private static final long FIRST = 2 * SMALLEST;
+
+  /** A round ends at its first full window, so the others must grow although they are not full. */
+  private static final long GROWTH = 4;
 
   /** A target that is down can fill the heap's share, which must not stop other targets. */
   private static final long ALWAYS_AFFORDED = 16 << 10;
@@ -47,7 +50,7 @@ public final class SendWindows {
   private static final long MOST_PATIENCE = Duration.ofSeconds(2).toNanos();
 
   /** A window that was not used for so long begins anew. */
-  private static final long MEMORY = Duration.ofMinutes(1).toNanos();
+  private static final long MEMORY = Duration.ofHours(1).toNanos();
 
   private final LongSupplier nanos;
   private final Runnable roomMade;
@@ -200,7 +203,8 @@ public final class SendWindows {
       } else if (isHeapShort && size > ALWAYS_AFFORDED) {
         size /= 2;
       } else {
-        size = Math.clamp(Math.min(fitting, 2 * weight), size, Math.min(2 * size, LARGEST.get()));
+        long most = Math.min(GROWTH * size, LARGEST.get());
+        size = Math.clamp(Math.min(fitting, GROWTH * weight), size, most);
       }
     }
 
