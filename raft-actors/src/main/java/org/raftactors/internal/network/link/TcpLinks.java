@@ -1,6 +1,7 @@
 package org.raftactors.internal.network.link;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.security.SecureRandom;
@@ -90,7 +91,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     this.longFrames = new LongFrames(heap, settings.timeout());
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
-      server.bind(new InetSocketAddress(settings.bindHost(), settings.port()));
+      bind(server, settings);
       int port = ((InetSocketAddress) server.getLocalAddress()).getPort();
       SecureRandom random = new SecureRandom();
       this.address = new LinkAddress(host, port, random.nextLong(), random.nextLong());
@@ -100,6 +101,21 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       throw e;
     }
     Threads.daemon("raft-links-" + address.port(), loop).start();
+  }
+
+  /** A client without a replica may share the host and the settings of a node or another client. */
+  private static void bind(ServerSocketChannel server, LinkSettings settings) throws IOException {
+    try {
+      server.bind(new InetSocketAddress(settings.bindHost(), settings.port()));
+    } catch (BindException e) {
+      server.bind(new InetSocketAddress(settings.bindHost(), 0));
+      logger.warn(
+          "raft-actors.replication-link.port = {} cannot be used ({}), so links use {}. If a"
+              + " firewall blocks that port, give each process of this host a port of its own",
+          settings.port(),
+          e.getMessage(),
+          server.getLocalAddress());
+    }
   }
 
   @Override

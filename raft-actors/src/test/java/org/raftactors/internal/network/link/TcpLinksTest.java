@@ -118,6 +118,17 @@ class TcpLinksTest {
   }
 
   @Test
+  void links_takeAFreePort_whenAnotherProcessHasTheirs() throws IOException {
+    int taken = links().address().port();
+    var same =
+        new LinkSettings(true, HOST, HOST, taken, PENDING, LinkSettings.LEAST_FRAME_LIMIT, CEILING);
+
+    try (TcpLinks second = new TcpLinks(HOST, same, null, Runnable::run)) {
+      assertThat(second.address().port()).isPositive().isNotEqualTo(taken);
+    }
+  }
+
+  @Test
   void incomingLink_isClosedAlone_whenThereIsNoMemoryForItsBuffer() throws IOException {
     SocketChannel channel = SocketChannel.open();
     resources.add(channel);
