@@ -3,8 +3,8 @@ package org.raftactors.internal.commands.post;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -132,8 +132,8 @@ public interface Post {
   /** Notes an entry that nobody could retry. Its commands may send however many letters wait. */
   void withoutCaller(long index);
 
-  /** Sets who is told the letters that the commands of callers send on a draft, unless stalled. */
-  void watchCallers(Consumer<Letter> listener);
+  /** Sets who admits the letters that the commands of callers send on a draft, unless stalled. */
+  void watchCallers(Predicate<Letter> admits);
 
   /** Tells that listener of a message which was expected to need no letter. */
   void missedDirectPath(Letter ofCaller);

@@ -18,6 +18,10 @@ import org.raftactors.internal.core.step.StepBound;
  * takes. So a letter waits for two deliveries at most. A lane that has a backlog leaves callers
  * less than it delivers, and a target that does not answer limits nobody.
  *
+ * <p>A full window makes all callers wait, because only running a command shows where it sends. If
+ * they have waited long for a target that takes few letters, its window <i>refuses</i> instead.
+ * Callers then run, and only the commands that send to the full window are rejected.
+ *
  * <p>Only the letters of callers count. So a backlog that has another cause slows no caller, unless
  * callers add to it.
  */
@@ -49,6 +53,16 @@ public final class SendWindows {
 
   private static final long MOST_PATIENCE = Duration.ofSeconds(2).toNanos();
 
+  /**
+   * A full window refuses once callers have waited so long, and until twice that after a refusal.
+   */
+  private static final long LONGEST_WAIT = Duration.ofSeconds(1).toNanos();
+
+  /** It does that only if each letter of the last deliveries took this time, and so in no burst. */
+  private static final long SLOW_LETTER = Duration.ofMillis(300).toNanos();
+
+  private static final int SLOW_DELIVERIES = 3;
+
   /** A window that was not used for so long begins anew. */
   private static final long MEMORY = Duration.ofHours(1).toNanos();
 
@@ -63,8 +77,12 @@ public final class SendWindows {
     this.roomMade = roomMade;
   }
 
-  /** Tells whether callers must wait. The relay must know the letters of all earlier rounds. */
-  public boolean beginRound() {
+  /**
+   * Tells whether callers must wait. The relay must know the letters of all earlier rounds.
+   *
+   * @param waitingSince when the oldest request of the round was admitted
+   */
+  public boolean beginRound(long waitingSince) {
     hasRoundFilledOne = false;
     if (windows.isEmpty()) {
       return false;
@@ -74,17 +92,29 @@ public final class SendWindows {
     boolean isFull = false;
     for (Window window : windows.values()) {
       window.beginRound(now);
-      isFull |= window.isFull();
+      boolean isOverdue = now - waitingSince > LONGEST_WAIT || now < window.refusesUntil;
+      window.refuses = window.isFull() && window.isSlow() && isOverdue;
+      isFull |= window.isFull() && !window.refuses;
     }
     return isFull;
   }
 
-  /** Counts a letter that a caller's command sends in the present round. */
-  public void sent(KeyRange target, long weight) {
+  /**
+   * Counts a letter that a caller's command sends in the present round, or refuses it.
+   *
+   * @param isOwn true within the partition, whose slow letters are a load like any other
+   */
+  public boolean admits(KeyRange target, boolean isOwn, long weight) {
     Window window = of(target);
+    if (window.refuses) {
+      window.refusesUntil = nanos.getAsLong() + 2 * LONGEST_WAIT;
+      return false;
+    }
+    window.isOwn = isOwn;
     window.added += weight;
     window.room -= weight;
     hasRoundFilledOne |= window.isFull();
+    return true;
   }
 
   /** Tells whether the present round has sent a letter that leaves no room in its window. */
@@ -112,7 +142,15 @@ public final class SendWindows {
     /** Gives the weight that waits for later deliveries. It is null without a lane. */
     private @Nullable LongSupplier backlog;
 
+    private boolean isOwn;
     private boolean isDown;
+
+    private int slowInARow;
+
+    /** This holds for a whole round, so that a command may send any number of letters. */
+    private boolean refuses;
+
+    private long refusesUntil = Long.MIN_VALUE;
 
     /** When its lane or the last delivery has begun. */
     private long usedAt = nanos.getAsLong();
@@ -127,6 +165,10 @@ public final class SendWindows {
 
     private boolean isFull() {
       return room <= 0 && !isDown;
+    }
+
+    private boolean isSlow() {
+      return slowInARow >= SLOW_DELIVERIES && !isOwn;
     }
 
     private void beginRound(long now) {
@@ -187,6 +229,7 @@ public final class SendWindows {
     void arrived(int letters, long weight, boolean isHeapShort) {
       lastTook = nanos.getAsLong() - usedAt;
       isDown = lastTook > MOST_PATIENCE;
+      slowInARow = lastTook > SLOW_LETTER * letters ? slowInARow + 1 : 0;
       if (latency == 0) {
         latency = Math.min(lastTook, GOAL / 2); // The rest may be a wait behind other senders.
       } else if (lastTook < latency) {

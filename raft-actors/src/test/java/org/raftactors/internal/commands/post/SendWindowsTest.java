@@ -29,8 +29,8 @@ class SendWindowsTest {
   /** Returns the letters that callers may send in a round, or 10,000 without a limit. */
   private int fill() {
     int letters = 0;
-    for (boolean waits = windows.beginRound(); !waits && letters < 10_000; letters++) {
-      windows.sent(TARGET, WEIGHT);
+    for (boolean waits = windows.beginRound(now); !waits && letters < 10_000; letters++) {
+      assertThat(windows.admits(TARGET, false, WEIGHT)).isTrue();
       queued += WEIGHT;
       waits = windows.hasRoundFilledOne();
     }
@@ -75,6 +75,16 @@ class SendWindowsTest {
     window.arrived(1, WEIGHT, false);
     window.delivering(Long.MAX_VALUE);
     assertThat(fill()).isLessThan(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, true", "500000, false"})
+  void callersThatHaveWaitedLong_goOnWaiting_unlessLettersAreSlow(long micros, boolean wait) {
+    deliver(20, 2, micros);
+
+    assertThat(windows.beginRound(now)).isTrue();
+    assertThat(windows.beginRound(now - 1_500 * MILLIS)).isEqualTo(wait);
+    assertThat(windows.admits(TARGET, false, WEIGHT)).isEqualTo(wait);
   }
 
   @Test

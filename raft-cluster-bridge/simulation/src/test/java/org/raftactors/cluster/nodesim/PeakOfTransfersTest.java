@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,10 @@ class PeakOfTransfersTest {
     final Set<Object> failures = new HashSet<>();
     Duration ofDebit = Duration.ofMillis(1);
     Function<String, Duration> ofCredit = key -> ofDebit;
+
+    /** The commands that count for the failures and for the longest answer. */
+    Predicate<String> isJudged = command -> true;
+
     long longestAnswer;
     long numbers;
 
@@ -134,6 +139,12 @@ class PeakOfTransfersTest {
       return state.map().partitions().at(state.keys().position(key)).id().value() == 1;
     }
 
+    List<String> keys(String prefix, boolean ofFirstPartition) {
+      return CallingCluster.keys(prefix, 300).stream()
+          .filter(key -> isInFirstPartition(key) == ofFirstPartition)
+          .toList();
+    }
+
     /** Keeps commands in flight at all nodes for some time. Each caller obeys its rejections. */
     void load(int callers, Duration time, Duration pause, LongFunction<String> command) {
       long end = world.now() + time.toNanos();
@@ -154,10 +165,11 @@ class PeakOfTransfersTest {
               .send(at, node -> clients.get(at).proposeOnce(command.apply(number), id))
               .thenAccept(
                   result -> {
-                    longestAnswer = Math.max(longestAnswer, world.now() - began);
+                    boolean counts = isJudged.test(command.apply(number));
+                    longestAnswer = Math.max(longestAnswer, counts ? world.now() - began : 0);
                     if (result instanceof ProposalResult.Committed) {
                       promised.add(Long.toString(number));
-                    } else {
+                    } else if (counts) {
                       failures.add(result instanceof Rejection no ? no.cause() : result);
                     }
                     Duration wait = result instanceof Rejection no ? no.retryAfter() : pause;
@@ -180,6 +192,13 @@ class PeakOfTransfersTest {
 
   private static String transfer(long number) {
     return "payer%s pay %s payee%s".formatted(number % 1_000, number, number * 7 % 997);
+  }
+
+  private static LongFunction<String> transfers(List<String> payers, List<String> payees) {
+    return it ->
+        "%s pay %s %s"
+            .formatted(
+                payers.get((int) it % payers.size()), it, payees.get((int) it % payees.size()));
   }
 
   private static String reminder(long number) {
@@ -224,10 +243,7 @@ class PeakOfTransfersTest {
   void callers_goOn_whileATargetTakesNothing() {
     try (Bank bank = new Bank(3)) {
       bank.ofCredit = key -> bank.isInFirstPartition(key) ? Duration.ofSeconds(8) : bank.ofDebit;
-      List<String> others =
-          CallingCluster.keys("k", 300).stream()
-              .filter(it -> !bank.isInFirstPartition(it))
-              .toList();
+      List<String> others = bank.keys("k", false);
       bank.load(
           16,
           Duration.ofSeconds(7),
@@ -238,6 +254,28 @@ class PeakOfTransfersTest {
       assertThat(bank.failures).isEmpty();
       assertThat(bank.promised).hasSizeGreaterThan(2_000);
       assertThat(bank.arrived).hasSizeGreaterThan(bank.promised.size() / 2);
+    }
+  }
+
+  @Test
+  void keysThatSendElsewhere_goOn_whileATargetIsSlow() {
+
+    try (Bank bank = new Bank(3)) {
+      bank.ofCredit = key -> key.startsWith("slow") ? Duration.ofMillis(500) : bank.ofDebit;
+      List<String> others = bank.keys("k", false);
+      Duration time = Duration.ofSeconds(14);
+      bank.load(96, time, Duration.ofMillis(30), transfers(others, bank.keys("slow", true)));
+      bank.nodes.pass(8);
+
+      bank.isJudged = command -> !command.contains("slow");
+      bank.failures.clear();
+      bank.longestAnswer = 0;
+      bank.load(6, Duration.ofSeconds(5), Duration.ofMillis(100), transfers(others, others));
+      bank.nodes.pass(6);
+
+      assertThat(Duration.ofNanos(bank.longestAnswer)).isLessThan(Duration.ofMillis(200));
+      assertThat(bank.failures).isEmpty();
+      assertThat(bank.promised.size() - bank.arrived.size()).as("the backlog").isLessThan(300);
     }
   }
 }

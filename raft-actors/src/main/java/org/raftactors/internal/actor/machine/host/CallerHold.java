@@ -39,7 +39,7 @@ final class CallerHold {
 
   /** Begins a round. Returns true if nothing of it may run, which the shell is told. */
   boolean holds(Round round) {
-    skipsCallers = windows.beginRound();
+    skipsCallers = windows.beginRound(round.firstAdmittedAt());
     promised = round.promised();
     if (!skipsCallers || promised > 0) {
       return false;

@@ -166,9 +166,11 @@ final class HostPost implements BackgroundDuty, Relay.Host, PairSweep.Host, Carr
     return carrier;
   }
 
-  /** Counts a letter that a caller's command sends in the present round. */
-  void sentByCaller(Letter letter) {
-    callers.windows.sent(carrier().rangeOf(letter.to()), letter.weight());
+  /** Counts a letter that a caller's command sends in the present round, or refuses it. */
+  boolean admitsOfCaller(Letter letter) {
+    KeyRange target = carrier().rangeOf(letter.to());
+    return callers.windows.admits(
+        target, target.equals(carrier().rangeOf(letter.from())), letter.weight());
   }
 
   /** Lets commands come between the steps. Followers count too, since they may lead at any time. */

@@ -341,7 +341,7 @@ public final class StateMachineHost<C, Q, R> {
     ReplicaClock clock = blueprint.environment().clock();
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
     Post post = Objects.requireNonNull(tenancy.post());
-    post.watchCallers(duties.post::sentByCaller);
+    post.watchCallers(duties.post::admitsOfCaller);
     var evaluation =
         new Evaluation<>(
             round,

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -87,7 +86,7 @@ final class RowsPost implements Post {
   /** False only if no key has a scheduled command. Null until it is needed. */
   private @Nullable Boolean hasSchedules;
 
-  private Consumer<Letter> sentByCaller = letter -> {};
+  private Predicate<Letter> admitsOfCaller = letter -> true;
   private int dueBeforeEntry;
   private long dueWeight;
   private long withoutCaller;
@@ -353,13 +352,14 @@ final class RowsPost implements Post {
             : count(rows).hasRoomFor(item, heldBack, false, 1))) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
-      byte[] mark = call.notesMark(last.to()) ? LetterRows.recorded(last) : new byte[0];
-      call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
       // A due command or an outcome is bounded on the direct path, but it has no caller to slow.
       boolean isOwn = context.sender().filter(last.from()::equals).isPresent();
-      if (bounded && !isOwn && !heldBack && !call.expectsDirect(last.to())) {
-        sentByCaller.accept(letter);
+      boolean counts = bounded && !isOwn && !heldBack && !call.expectsDirect(last.to());
+      if (counts && !admitsOfCaller.test(letter)) {
+        throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
       }
+      byte[] mark = call.notesMark(last.to()) ? LetterRows.recorded(last) : new byte[0];
+      call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
       return;
     }
     rows.put(SENT, letter);
@@ -397,13 +397,13 @@ final class RowsPost implements Post {
   @Override
   public void missedDirectPath(Letter ofCaller) {
     if (!counter().mayHaveStalls() || !reads.read(call -> isStalled(call, ofCaller))) {
-      sentByCaller.accept(ofCaller);
+      var unusedWithinThePartition = admitsOfCaller.test(ofCaller);
     }
   }
 
   @Override
-  public void watchCallers(Consumer<Letter> listener) {
-    sentByCaller = listener;
+  public void watchCallers(Predicate<Letter> admits) {
+    admitsOfCaller = admits;
   }
 
   /** Makes the letters of the entry before final. */
