@@ -24,6 +24,7 @@ import org.raftactors.internal.actor.machine.applying.BatchContext;
 import org.raftactors.internal.actor.machine.applying.WriteBehind;
 import org.raftactors.internal.commands.snapshot.StateStorePurges;
 import org.raftactors.internal.core.invariant.InvariantViolation;
+import org.raftactors.internal.core.once.Verdict;
 import org.raftactors.internal.core.step.StepBound;
 import org.raftactors.internal.support.codec.ValueCheck;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
@@ -75,6 +76,7 @@ class ArchitectureTest {
       Set.of(
           BatchContext.class.getName(),
           CodecCalls.class.getName(),
+          Verdict.Direct.class.getName(),
           CodecException.class.getName(),
           FailureCode.class.getName(),
           FailureCode.Carrier.class.getName(),
