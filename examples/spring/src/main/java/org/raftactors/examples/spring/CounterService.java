@@ -13,7 +13,12 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A web service with replicated counters. */
+/**
+ * A web service with replicated counters.
+ *
+ * <p>{@code POST /counters} adds one to the counter that its body names, once for each {@code
+ * Idempotency-Key}. To run it, put its folder {@code src/main} beside the pom of spring.md.
+ */
 @SpringBootApplication(proxyBeanMethods = false)
 public class CounterService {
 

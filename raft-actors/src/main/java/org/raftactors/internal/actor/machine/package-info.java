@@ -9,6 +9,9 @@
  * <p>The state machine's actor, {@code StateMachineHost}, takes the state machine over from {@code
  * StateMachineRecovery}. It receives {@code HostMessage}s from the replica's actor, and reports to
  * it with {@code ShellMessage}s. It answers clients directly.
+ *
+ * <p>That actor is called the <i>host</i>. An <i>incarnation</i> is one start of a replica, and its
+ * <i>tenancy</i> is its right to use the state machine.
  */
 @InternalApi
 @NullMarked

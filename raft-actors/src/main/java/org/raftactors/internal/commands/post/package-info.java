@@ -22,6 +22,9 @@
  * sender's floor, and a target without a mark takes only a first letter above its own floor. So no
  * late copy of a forgotten letter is applied. Times serve only as ordered numbers here, and wrong
  * clocks do not affect that promise.
+ *
+ * <p>A relay has a <i>lane</i> with the waiting letters for each target partition. Its
+ * <i>carrier</i> is the client that takes them there.
  */
 @InternalApi
 @NullMarked

@@ -7,6 +7,9 @@
  * org.raftactors.internal.commands.recording.Changes}. These go into the log, and every replica
  * then makes them again. A command that runs for too long is aborted, and its key gets a {@link
  * org.raftactors.internal.commands.recording.Suspension}.
+ *
+ * <p>A <i>round</i> is the requests that the leader runs together. A request's <i>verdict</i> is
+ * its recorded result with its changes.
  */
 @InternalApi
 @NullMarked

@@ -1,4 +1,8 @@
-/** The values and bytes of the messages that keys send to each other. */
+/**
+ * The values and bytes of the messages that keys send to each other.
+ *
+ * <p>A <i>packet</i> is the library's own command, query or answer about messages or calls.
+ */
 @InternalApi
 @NullMarked
 package org.raftactors.internal.core.post;

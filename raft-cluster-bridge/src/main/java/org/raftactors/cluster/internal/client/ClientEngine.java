@@ -67,7 +67,12 @@ import org.raftactors.internal.support.process.ThreadContext;
 import org.raftactors.internal.support.tracing.Tracing;
 import org.raftactors.internal.support.util.KeySpace;
 
-/** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
+/**
+ * A client in terms of bytes. Used by many threads; each stage that it returns completes.
+ *
+ * <p>It owns the known leaders and the pending retries, which run on {@code
+ * raft-actors.client-dispatcher}. Nothing is durable.
+ */
 public final class ClientEngine {
 
   private static final ReadResult<byte[]> CALLER_GONE = Rejections.NO_ANSWER.asReadResult();

@@ -8,7 +8,13 @@ import org.raftactors.journal.internal.machine.Stamps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fails a query that would continue after a change which a restore or a recovery has undone. */
+/**
+ * Fails a query that would continue after a change which a restore or a recovery has undone.
+ *
+ * <p>It misses an undone offset if the new cluster's clocks begin before that offset. After an
+ * uneven restore, a reader may also have handled lost events although the event of its offset has
+ * survived. The query then only logs a warning.
+ */
 final class OffsetCheck {
 
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);

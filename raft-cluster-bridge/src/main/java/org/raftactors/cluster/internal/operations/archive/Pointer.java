@@ -17,6 +17,9 @@ import org.raftactors.internal.commands.backup.StoreProvider;
  * The archive may be ahead of its pointer, because release 0.4.0 writes none, and {@link
  * PointerWriter} skips some.
  *
+ * <p>Each pointer is one line of text. The object {@code newest-cluster} names the cluster of the
+ * last full segment.
+ *
  * @param pointMillis the time of the newest restore point, or 0
  */
 public record Pointer(SegmentName segment, long pointMillis) {
