@@ -127,7 +127,9 @@ class MachineTestKitTest {
   void result_mustSuitItsCodec_unlessNobodyGetsIt() {
     kit.run("a send b null");
 
-    assertThatThrownBy(() -> kit.run("a null")).hasMessageContaining("null does not come back");
+    assertThatThrownBy(() -> kit.run("a null"))
+        .hasMessageContaining("null does not come back")
+        .hasMessageContaining("use a record");
   }
 
   @Test

@@ -396,6 +396,12 @@ public final class LocalPartition<C, Q, R> {
     } catch (ValueTooLargeException e) {
       throw new Mistake(String.valueOf(e.getMessage()), e); // Its text could exhaust the heap.
     } catch (RuntimeException e) {
+      if (value == null) {
+        throw new Mistake(
+            "null does not come back from its codec. For a missing value, use a record that is"
+                + " empty or holds an Optional",
+            e);
+      }
       throw new Mistake(
           CodecCalls.show(value) + " does not come back from its codec: " + e.getMessage(), e);
     }
