@@ -19,11 +19,11 @@ import org.raftactors.internal.commands.stream.LogSource.Emits;
  * sessions are left out, so the indexes have gaps. The elements are the same on every replica.
  * Thread-safe.
  *
- * <p>A stream never completes. It reads from one replica, moves to another if that one fails or is
- * cut off, and waits while none serves. It keeps one page in memory, and its replica keeps the rest
- * of the log for it, up to {@code raft-actors.partition.log-kept-for-readers-bytes}. It fails with
- * a {@link LogStreamException}, or with what the codec throws. Only a stream of {@link
- * #eventsAfter} goes on at a split or a merge.
+ * <p>A stream never completes, and a slow consumer never slows writes down. It reads from one
+ * replica, moves to another if that one fails or is cut off, and waits while none serves. It keeps
+ * one page in memory, and its replica keeps the rest of the log for it, up to {@code
+ * raft-actors.partition.log-kept-for-readers-bytes}. It fails with a {@link LogStreamException}, or
+ * with what the codec throws. Only a stream of {@link #eventsAfter} goes on at a split or a merge.
  *
  * <p><b>Replicas.</b> A stream prefers the replica on its own node. It switches at once if its
  * replica crashes or is removed, and within about 10 s if its replica is silent or cut off from the
@@ -32,10 +32,11 @@ import org.raftactors.internal.commands.stream.LogSource.Emits;
  * replica restarts. For a consumer that is not running, only {@code log-kept-entries} and {@code
  * log-kept-bytes} decide how much log remains.
  *
- * <p><b>Failures.</b> A stream first emits all elements before its failure. A node's stream also
- * fails with an {@link IllegalArgumentException} if the node does not know the partition, which can
- * pass if the partition is new, and with an {@link IllegalStateException} if the node has stopped.
- * If the codec cannot read a command, upgrade the service and resume.
+ * <p><b>Failures.</b> A stream first emits all elements before its failure. To resume it, pass
+ * {@link #after} the token of the last element whose commands you have all processed. A node's
+ * stream also fails with an {@link IllegalArgumentException} if the node does not know the
+ * partition, which can pass if the partition is new, and with an {@link IllegalStateException} if
+ * the node has stopped. If the codec cannot read a command, upgrade the service and resume.
  *
  * <p><b>Several partitions.</b> A stream covers one partition, and there is no order between
  * partitions. To follow all partitions, use a {@code RaftProjection}, or run one stream for each

@@ -24,7 +24,7 @@ public final class KeyedRow {
   /**
    * Turns any key into a text that an SQL database can store and index. Different keys give
    * different texts, and the result for a key never changes. Use it for every key that a read model
-   * writes, deletes or looks up.
+   * writes, deletes or looks up, and for any other indexed text that callers choose.
    *
    * <p>An ordinary key is returned unchanged. U+0000, U+0001 and half of a surrogate pair are
    * replaced by escapes that begin with U+0001. If the text would exceed 1,024 bytes of UTF-8, its

@@ -566,7 +566,8 @@ public final class RaftClient<C, Q, R> {
   /**
    * Waits until the answer to a query meets a condition. The client reads linearizably at once, and
    * again after the rows of the key have changed. So the answer must depend only on those rows, and
-   * the condition only on the answer. A state that passes between two reads is missed.
+   * the condition only on the answer. A state that passes between two reads is missed. The
+   * condition runs in the client, and must not block.
    *
    * <p>The wait goes on through failovers, splits and merges. It ends early with a rejection that
    * no retry can mend, such as {@code query-failed}. To end it yourself, cancel the stage's {@code

@@ -59,7 +59,8 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  * raft_projection_delay_seconds} and to {@code explain}, also from a client without a replica.
  * After a failure, it handles single entries at first, so that it stops at the entry that fails.
  * The finding names the key of the command that the handler was going through. If the handler has
- * collected the commands of the entry first, it names the keys of all of them.
+ * collected the commands of the entry first, it names the keys of all of them. A runner that has
+ * ended with a failure is reported until its process starts that projection again, or ends.
  *
  * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. After a restore or a
  * recovery, the runner waits for {@link RaftCluster#resume}, and then goes on as after a gap. In

@@ -59,8 +59,15 @@ class MetricsPageTest {
               "Requests",
               "",
               "(apply_duration|client|executor|commands|commit|uncommitted|lease)_.*"),
-          new Section("Request ids, tickets, timers and sessions", "", "(table|kept)_.*"),
-          new Section("Disk and snapshots", "", "(wal|store|state_store|disk|snapshots?)_.*"),
+          new Section(
+              "Request ids, tickets, timers and sessions",
+              "These metrics add up all replicas of the node, both leaders and followers.\n\n",
+              "(table|kept)_.*"),
+          new Section(
+              "Disk and snapshots",
+              "The *store* holds the logs of a node, and the *state store* its rows. `wal` stands"
+                  + " for write-ahead log.\n\n",
+              "(wal|store|state_store|disk|snapshots?)_.*"),
           new Section("Messages and calls", "", "(messages|scheduled|calls)_.*"),
           new Section("The replicated journal", "", "journal_.*"),
           new Section("The log archive", "", "archive_.*"),

@@ -48,6 +48,9 @@ import org.raftactors.internal.support.monitoring.LogText;
  * happens when a replica loses its leadership. If {@code apply} throws at an outcome, the key's
  * calls stall as its messages would.
  *
+ * <p>A pending call stores the name of its kind. To rename a kind, keep the old name, with a copy
+ * of the request's class, until none of its calls is pending.
+ *
  * <p>If the limit is at least 4, a leader keeps a place for the retries of calls that it has seen
  * failing within four seconds. All other calls take turns with those that hang, so they can wait
  * for hours if thousands of keys hang. Let the handler end hopeless calls with an outcome, or

@@ -282,9 +282,10 @@ public interface Rows {
    * handler returns null in time, or if the call is cancelled.
    *
    * <p><b>The deadline's command means "unknown", and not "failed".</b> An attempt may have had its
-   * effect, or may still have it, although none starts after the deadline. So choose a deadline
-   * within the time for which the other system remembers idempotency keys, which is often a day.
-   * For money, count it from a due date, because a restore can let this command run again later.
+   * effect, or may still have it, although none starts after the deadline, by log time or by the
+   * leader's own clock. So choose a deadline within the time for which the other system remembers
+   * idempotency keys, which is often a day. For money, count it from a due date, because a restore
+   * can let this command run again later. Give each further try a planned date of its own.
    *
    * <p>The deadline is a {@linkplain #schedule scheduled command} whose name is the call's id. So
    * {@code schedule} refuses that name in this command. Do not use it in a later one either. Its

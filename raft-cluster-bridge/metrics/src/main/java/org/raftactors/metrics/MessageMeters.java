@@ -17,11 +17,11 @@ final class MessageMeters {
         () -> posts.backlog().messages());
     meters.gauge(
         "raft.messages.oldest.seconds",
-        "Time for which the oldest of these messages has waited",
+        "Time for which the oldest waiting message between keys has waited",
         () -> posts.backlog().ageMillis(System.currentTimeMillis()) / 1000.0);
     meters.gauge(
         "raft.messages.stalled.pairs",
-        "Pairs of keys whose messages these partitions hold back for an operator",
+        "Pairs of keys whose messages wait for an operator, in the partitions that this node leads",
         () -> posts.backlog().stalledPairs());
     meters.gauge(
         "raft.commands.suspended.keys",

@@ -19,7 +19,11 @@ import org.raftactors.state.StateStore;
  * <p>All copies of the plugins' sections share one journal, so two plugin ids do not separate equal
  * persistence ids. An entity's partition follows from Pekko's slice of its id, so a few similar ids
  * often share a partition. The cluster has two further partitions, for its own records and for
- * leases.
+ * leases. With 4 partitions you therefore see p0 to p5, and the operators' tools count 5, because
+ * they leave out p0.
+ *
+ * <p>The plugins' settings replace some defaults of Pekko that would do harm with this journal, and
+ * a warning is logged if you set one back.
  *
  * <h2>Modes</h2>
  *

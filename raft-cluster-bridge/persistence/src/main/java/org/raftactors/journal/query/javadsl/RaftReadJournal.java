@@ -46,11 +46,12 @@ import org.raftactors.journal.internal.streams.EventQueries;
  *
  * <p>A query never emits an event that was deleted before the query began, and may miss an event
  * that is deleted later. A query that does not read from the beginning, or has read already, fails
- * if it finds that it has missed such events, unless {@code skip-deleted-events} is on. Queries by
- * tag and by slices find that only while the entity keeps events that a snapshot covers. If an
- * event adapter makes no event of a stored event, nothing is emitted for it. {@code loadEnvelope}
- * fails unless the adapter makes exactly one event. Calls that return a single value fail after
- * {@code raft-actors.persistence.replicated.deadline}.
+ * if it finds that it has missed such events, unless {@code skip-deleted-events} is on. A query of
+ * one entity finds every such gap, also that of an erasure. Queries by tag and by slices find that
+ * only while the entity keeps events that a snapshot covers. If an event adapter makes no event of
+ * a stored event, nothing is emitted for it. {@code loadEnvelope} fails unless the adapter makes
+ * exactly one event. Calls that return a single value fail after {@code
+ * raft-actors.persistence.replicated.deadline}.
  *
  * <p>No partition sleeps while a live query reads it. There are no paged queries of persistence
  * ids.
@@ -62,6 +63,9 @@ import org.raftactors.journal.internal.streams.EventQueries;
  *
  * <p>All queries of a process share one poll and one buffer. A consumer that stalls does not stop
  * the others, because each query may always hold 4 KiB and a few events.
+ *
+ * <p>If a consumer keeps failing at one offset, the finding {@code projection-behind} names the
+ * first event after that offset. It ends three minutes after the last failure.
  */
 public final class RaftReadJournal
     implements CurrentEventsByPersistenceIdQuery,
