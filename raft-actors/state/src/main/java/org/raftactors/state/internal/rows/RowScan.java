@@ -16,11 +16,15 @@ final class RowScan {
   /** The offset of the place in a row's address. */
   private static final int PLACE = Layout.PORTABLE - Long.BYTES;
 
+  /** After a key with many rows, so many seeks begin early, because keys tend to be alike. */
+  private static final int EARLY_SEEKS = 16;
+
   private final Call call;
   private final RowPage.Query query;
   private final List<RowPage.Row> rows = new ArrayList<>();
   private int scanned;
   private long bytes;
+  private int earlySeeks;
 
   RowScan(Call call, RowPage.Query query) {
     this.call = call;
@@ -64,8 +68,10 @@ final class RowScan {
         }
         scanned++;
         bytes += address.length;
-        before = address;
         int name = Layout.nameOffset(address);
+        // A seek skips only rows of one key, so small keys are faster without any.
+        misses = Arrays.mismatch(before, address) < name ? 0 : misses;
+        before = address;
         int cut = Math.min(address.length, name + prefix.length);
         int order = Arrays.compareUnsigned(address, name, cut, prefix, 0, prefix.length);
         if (order == 0) {
@@ -73,7 +79,8 @@ final class RowScan {
           rows.add(new RowPage.Row(placeOf(address), value));
           bytes += value.length;
           misses = 0;
-        } else if (++misses >= Call.ROWS_BEFORE_SEEK.get() && !isFull()) {
+        } else if (++misses >= (earlySeeks > 0 ? 2 : Call.ROWS_BEFORE_SEEK.get()) && !isFull()) {
+          earlySeeks = earlySeeks > 0 ? earlySeeks - 1 : EARLY_SEEKS;
           return order > 0
               ? Layout.afterKey(address)
               : Layout.join(Arrays.copyOf(address, name), prefix);
