@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.internal.commands.backup.BackupFile;
 
 /** Backups, splits and merges of a node's cluster, with the slowest write during each. */
 final class Operations {
@@ -37,7 +39,8 @@ final class Operations {
     return whileWriting(
         () -> {
           try (InputStream in = node.backup(PATIENCE)) {
-            return store(in, file);
+            BackupFile.write(in, file);
+            return Files.size(file);
           }
         });
   }

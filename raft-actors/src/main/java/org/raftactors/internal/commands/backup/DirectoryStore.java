@@ -2,6 +2,7 @@ package org.raftactors.internal.commands.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -33,7 +34,18 @@ public record DirectoryStore(Path directory) implements BackupStore, SizedListin
             file(name),
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             isForItsGroup() ? PosixFiles.permissions("rw-r-----") : UnfinishedBackup.ownerOnly())) {
-      long written = content.transferTo(Channels.newOutputStream(file));
+      OutputStream out = Channels.newOutputStream(file);
+      byte[] buffer = new byte[64 << 10];
+      long written = 0;
+      long synced = 0;
+      for (int read = content.read(buffer); read >= 0; read = content.read(buffer)) {
+        out.write(buffer, 0, read);
+        written += read;
+        if (written - synced >= UnfinishedBackup.SYNC_EVERY_BYTES) {
+          file.force(true);
+          synced = written;
+        }
+      }
       if (written != size) {
         throw new IOException("%s got %d bytes instead of %d".formatted(file(name), written, size));
       }

@@ -30,6 +30,9 @@ import org.raftactors.internal.support.util.PosixFiles;
  */
 final class UnfinishedBackup implements Closeable {
 
+  /** One large sync at the end would hold up the syncs of a log on the same disk. */
+  static final long SYNC_EVERY_BYTES = 4 << 20;
+
   private static final int BUFFER_BYTES = 256 << 10;
 
   private final Path file;
@@ -97,9 +100,19 @@ final class UnfinishedBackup implements Closeable {
    */
   void fill(InputStream stream) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
+    long unsynced = 0;
     for (int read = stream.read(buffer); read >= 0; read = stream.read(buffer)) {
       write(ByteBuffer.wrap(buffer, 0, read));
+      unsynced += read;
+      if (unsynced >= SYNC_EVERY_BYTES) {
+        sync();
+        unsynced = 0;
+      }
     }
+    sync();
+  }
+
+  private void sync() throws FileSystemException {
     try {
       channel.force(true);
     } catch (IOException e) {
