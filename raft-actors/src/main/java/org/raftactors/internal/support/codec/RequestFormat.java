@@ -125,11 +125,16 @@ final class RequestFormat {
     }
   }
 
-  /** Refuses a damaged trailer, because a request without its end could be applied twice. */
+  /**
+   * Refuses a damaged trailer that may have held ends, because a request without its end could be
+   * applied twice. So fields that a later release appends must end with a checksum, too.
+   */
   private static List<Long> getEnds(int count, ByteReader in) {
-    if (in.remaining() > 0 && !in.endsWithItsChecksum()) {
+    if (in.remaining() < 1 + Long.BYTES + Integer.BYTES) {
+      return List.of();
+    } else if (!in.endsWithItsChecksum()) {
       throw in.malformed("the checksum of its trailer does not fit");
-    } else if (in.remaining() == 0 || in.getByte() != ENDS) {
+    } else if (in.getByte() != ENDS) {
       return List.of();
     }
     return LongStream.range(0, count).mapToObj(any -> in.getLongAtLeast(0, "end")).toList();
