@@ -14,8 +14,8 @@ public final class HoldReport {
           "runs no calls, projections or leader work, and writes neither a log archive nor periodic"
               + " backups, because its cluster comes from a restore or a recovery",
           "If this cluster replaces the old one, work through the checklist after a restore, and"
-              + " run `resume`. Never resume a rehearsal. If you have resumed it, see to the"
-              + " findings about p0, which tells each node so after its start.");
+              + " run `resume`. Never resume a rehearsal. If this finding stays after `resume`, see"
+              + " to the findings about p0, from which each node learns that the hold has ended.");
 
   private HoldReport() {}
 
