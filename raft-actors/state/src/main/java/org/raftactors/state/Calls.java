@@ -51,11 +51,13 @@ import org.raftactors.internal.support.monitoring.LogText;
  * <p>A pending call stores the name of its kind. To rename a kind, keep the old name, with a copy
  * of the request's class, until none of its calls is pending.
  *
- * <p>If the limit is at least 4, a leader keeps a place for the retries of calls that it has seen
- * failing within four seconds. All other calls take turns with those that hang, so they can wait
- * for hours if thousands of keys hang. Let the handler end hopeless calls with an outcome, or
- * cancel them. While log time is ahead of the clocks, {@code cancel-calls --older-than} computes
- * too low an age, so cancel by id then.
+ * <p>While calls hang, a leader prefers the retries of the keys that have most recently failed
+ * quickly, succeeded or made a call, until two attempts of such a key have been slow. With the
+ * default {@link #limit}, a key that is ahead of the hanging ones in one of these signs gets its
+ * retry within a minute, however many they are. Other keys take turns with them, and can wait for
+ * hours. Let the handler end hopeless calls with an outcome, or cancel them. While log time is
+ * ahead of the clocks, {@code cancel-calls --older-than} computes too low an age, so cancel by id
+ * then.
  *
  * @param <C> the commands of the state machine
  */
@@ -262,6 +264,9 @@ public final class Calls<C> {
    * failed, and calls that have waited on disk. For a retry, only the free places among the three
    * quarters for retries count, so the retries of one key have at most 6 of 16. With at least four
    * places, one is kept for the retries of keys whose last attempt has failed within four seconds.
+   * While attempts take longer than that, three kinds of retries go first, each in an eighth of the
+   * places, rounded down: those of the keys with the latest quick failures, with the latest
+   * successes, and with the newest calls.
    *
    * <p>Once 128 threads of a kind have lost their places and still hang, further ones keep theirs.
    * Once {@code apply} has thrown at 256 outcomes of a kind in a partition, a node starts one

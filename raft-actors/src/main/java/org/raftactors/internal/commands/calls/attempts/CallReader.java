@@ -1,5 +1,6 @@
 package org.raftactors.internal.commands.calls.attempts;
 
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
@@ -28,8 +29,37 @@ final class CallReader {
     this.runner = queue.runner;
   }
 
+  void readNew(PendingCall call) {
+    read(call, (schedule, found) -> schedule.add(queue, found));
+  }
+
+  void readFavourite(PendingCall call) {
+    if (isSelected(call, null)) {
+      readOutOfTurn(call, false);
+    }
+  }
+
+  /** Reads some further calls of the key that has made a successful call. */
+  void readProvenKey(PendingCall done) {
+    int most = CallSchedule.MOST_AHEAD_OF_A_KEY;
+    for (PendingCall call : stored.scan(done.position(), done.position(), null, most).calls()) {
+      if (isSelected(call, null) && !readOutOfTurn(call, true)) {
+        return;
+      }
+    }
+  }
+
+  private boolean readOutOfTurn(PendingCall call, boolean isProven) {
+    return read(call, (schedule, found) -> schedule.addOutOfTurn(queue, found, isProven));
+  }
+
+  private boolean isSelected(PendingCall call, OldCalls.@Nullable Lane lane) {
+    return call.kind().equals(queue.kind)
+        && runner.ask(schedule -> schedule.selects(queue, lane, call));
+  }
+
   /** Returns false if the call may not be attempted. From now on, the listener keeps it current. */
-  boolean read(PendingCall call, boolean isOld) {
+  private boolean read(PendingCall call, BiPredicate<CallSchedule, StoredCall> add) {
     StoredCall found = stored.find(call.key(), call.id());
     if (found == null) {
       return false;
@@ -37,8 +67,7 @@ final class CallReader {
       runner.note(schedule -> schedule.holdBack(queue, call));
       return false;
     }
-    return runner.ask(
-        schedule -> isOld ? schedule.addOld(queue, found) : schedule.add(queue, found));
+    return runner.ask(schedule -> add.test(schedule, found));
   }
 
   /** Reads the old calls that the runner wants. Returns false if all rows were read in vain. */
@@ -67,9 +96,7 @@ final class CallReader {
 
   private void offer(PendingCall call, OldCalls.@Nullable Lane lane) {
     boolean isTaken =
-        call.kind().equals(queue.kind)
-            && runner.ask(schedule -> schedule.selects(queue, lane, call))
-            && read(call, true);
+        isSelected(call, lane) && read(call, (schedule, found) -> schedule.addOld(queue, found));
     taken += isTaken ? 1 : 0;
     passed = isTaken ? 0 : passed + 1;
   }

@@ -3,6 +3,7 @@ package org.raftactors.internal.commands.calls.attempts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
+import org.raftactors.internal.commands.calls.attempts.Favourites.Candidate;
+import org.raftactors.internal.commands.calls.attempts.Favourites.Sign;
 import org.raftactors.internal.commands.calls.attempts.KindStatus.Cause;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.step.StepBound;
@@ -32,6 +35,9 @@ import org.raftactors.internal.core.step.StepBound;
  * few seconds, and the success of a call that has waited ends all postponements. While other
  * attempts are slow, a turn on disk may take hours, so a call that fails quickly stays on the heap
  * at any age.
+ *
+ * <p>While attempts are slow, each review also chooses {@link Favourites} among the retries, which
+ * start out of turn in a part of the places. A key that succeeds then has its calls read from disk.
  */
 final class CallSchedule {
 
@@ -52,6 +58,9 @@ final class CallSchedule {
   /** Retries get at least one of so many starts. */
   private static final int STARTS_FOR_A_RETRY = 4;
 
+  /** A review reads the calls of at most so many keys that have succeeded. */
+  private static final int MOST_PROVEN = 256;
+
   final Places places;
   final Failures failures = new Failures();
 
@@ -67,6 +76,15 @@ final class CallSchedule {
   private final Line slow;
   private final Line old;
 
+  /** Holds the favourites that were read from disk. It takes no turns. */
+  private final Line fetched;
+
+  private final Favourites favourites = new Favourites();
+  private Map<Sign, List<Candidate>> chosen = Map.of();
+
+  /** The keys that have succeeded since the last review, while other attempts were slow. */
+  private final Map<Long, Candidate> proven = new LinkedHashMap<>();
+
   /** The lines of retries. The one that has had the last turn comes last. */
   private final List<Line> retries;
 
@@ -79,6 +97,7 @@ final class CallSchedule {
   private long repeatedAt;
   private long hurriedAt;
   private long freshInARow;
+  private boolean wasFavourite;
 
   private boolean hasLeak;
 
@@ -92,6 +111,7 @@ final class CallSchedule {
     this.quick = new Line(places);
     this.slow = new Line(places);
     this.old = new Line(places);
+    this.fetched = new Line(places);
     this.retries = new ArrayList<>(List.of(old, quick, slow));
     this.repeatedAt = environment.nanos();
     this.hurriedAt = repeatedAt;
@@ -125,6 +145,7 @@ final class CallSchedule {
   void close(CallQueue queue) {
     queue.isClosed = true;
     queues.remove(queue);
+    favourites.forget(queue::equals);
     shareRate();
     boolean isOfGroup = !queue.sweep.isOfNode();
     select(job -> job.queue == queue && (job.line != null || isOfGroup)).forEach(this::forget);
@@ -172,6 +193,7 @@ final class CallSchedule {
   private Job enter(Line line, CallQueue queue, StoredCall stored) {
     Job job = new Job(queue, stored, arrivals++);
     jobs.put(job.call.id(), job);
+    favourites.takenFromDisk(job.call);
     line.admit(job);
     line.isReady(job);
     reviewLater();
@@ -181,6 +203,7 @@ final class CallSchedule {
   void leaveOnDisk(CallQueue queue, PendingCall call, boolean isDue) {
     if (isDue) {
       queue.old.makeDue(call.position(), queue.ageOf(call));
+      favourites.leftOnDisk(queue, call);
     } else {
       queue.old.postpone(call.position(), queue.ageOf(call));
     }
@@ -217,6 +240,11 @@ final class CallSchedule {
       return false;
     }
     Job known = jobs.get(call.id());
+    if (known != null && known.line == fetched && known.queue == queue) {
+      forget(known); // A favourite that has not started keeps its ordinary turn.
+      favourites.leftOnDisk(queue, call);
+      known = null;
+    }
     OldCalls.Lane own = queue.old.laneOf(queue.ageOf(call));
     if (queue.isClosed || (known != null && known.queue == queue && !known.isOutdated)) {
       return false;
@@ -232,11 +260,25 @@ final class CallSchedule {
 
   /** Returns false if the call is left on disk. */
   boolean addOld(CallQueue queue, StoredCall stored) {
+    return addOld(old, queue, stored);
+  }
+
+  /** Takes a favourite, or a call of a key that has just succeeded, if there is room. */
+  boolean addOutOfTurn(CallQueue queue, StoredCall stored, boolean isProven) {
+    Line line = isProven ? quick : fetched;
+    if (!line.hasRoomFor(queue, stored.call().key())) {
+      leaveOnDisk(queue, stored.call(), true);
+      return false;
+    }
+    return addOld(line, queue, stored);
+  }
+
+  private boolean addOld(Line line, CallQueue queue, StoredCall stored) {
     if (queue.isClosed || checkExpired(queue, stored) || jobs.containsKey(stored.call().id())) {
       leaveOnDisk(queue, stored.call(), false);
       return false;
     }
-    enter(old, queue, stored).isOld = true;
+    enter(line, queue, stored).isOld = true;
     queue.sawOnDisk(stored.call());
     return true;
   }
@@ -302,8 +344,47 @@ final class CallSchedule {
     return pace.nextStart() <= environment.nanos() && next() != null;
   }
 
-  private @Nullable Job next() {
-    int reserve = quick.isEmpty() ? 0 : places.reserve();
+  /** A job that may start. It has a sign if it does so as a favourite. */
+  private record Turn(Job job, @Nullable Sign sign) {}
+
+  /** Favourites get at most every second start of a rate, unless nothing else can start. */
+  private @Nullable Turn next() {
+    Turn favourite = nextFavourite();
+    Job job = favourite == null || (wasFavourite && pace.hasRate()) ? nextInTurn() : null;
+    return job == null ? favourite : new Turn(job, null);
+  }
+
+  private int reserve() {
+    return quick.isEmpty() ? 0 : places.reserve();
+  }
+
+  private @Nullable Turn nextFavourite() {
+    if (chosen.isEmpty() || places.freeForRetries() <= reserve()) {
+      return null;
+    }
+    for (Sign sign : Sign.values()) {
+      if (places.hasFreeFor(sign)) {
+        for (Candidate candidate : chosen.getOrDefault(sign, List.of())) {
+          Job job = jobs.get(candidate.call().id());
+          if (job != null && isReadyRetry(job) && mayStart(job.queue, job.call)) {
+            return new Turn(job, sign);
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private boolean isReadyRetry(Job job) {
+    return job.line != null && job.line != fresh && !paused.contains(job);
+  }
+
+  private boolean mayStart(CallQueue queue, PendingCall call) {
+    return places.heldBy(call.key()) == 0 && queue.sweep.maySweep() && queue.mayStart();
+  }
+
+  private @Nullable Job nextInTurn() {
+    int reserve = reserve();
     Job first = fresh.peek(places.freeForFirsts() - reserve);
     if (first != null && freshInARow < STARTS_FOR_A_RETRY - 1) {
       return first;
@@ -321,14 +402,15 @@ final class CallSchedule {
   /** Gives a place to the next job, or returns null. */
   @Nullable Job start() {
     long now = environment.nanos();
-    for (Job job = pace.nextStart() <= now ? next() : null; job != null; job = next()) {
+    for (Turn turn = pace.nextStart() <= now ? next() : null; turn != null; turn = next()) {
+      Job job = turn.job();
       Line line = Objects.requireNonNull(job.line);
       line.remove(job);
       boolean hasExpired = checkExpired(job.queue, job.stored);
       if (hasExpired) {
         moveToDisk(job, false); // Its deadline's command deletes it, unless this clock is wrong.
       } else {
-        take(job, line, now);
+        take(job, line, turn.sign(), now);
       }
       if (job.isOld) {
         readAhead(job.queue);
@@ -340,20 +422,23 @@ final class CallSchedule {
     return null;
   }
 
-  private void take(Job job, Line line, long now) {
+  private void take(Job job, Line line, @Nullable Sign sign, long now) {
     boolean isRetry = line != fresh;
     if (hasLeak && job.queue.outcomesWait()) {
       hasLeak = false;
       moveToEnd(job.queue);
     }
     repeatedAt = job.isOld || job.failures > 0 ? now : repeatedAt;
-    freshInARow = isRetry ? 0 : freshInARow + 1;
-    if (retries.remove(line)) {
-      retries.add(line);
+    wasFavourite = sign != null;
+    if (!wasFavourite) {
+      freshInARow = isRetry ? 0 : freshInARow + 1;
+      if (retries.remove(line)) {
+        retries.add(line);
+      }
     }
     job.startedAt = now;
     pace.started(now);
-    places.take(job, isRetry, line == quick);
+    places.take(job, isRetry, line == quick && !wasFavourite, sign);
   }
 
   /** Tells whether one attempt may start although its partition has too many refused outcomes. */
@@ -371,6 +456,10 @@ final class CallSchedule {
     long now = environment.nanos();
     places.leave(job, false, now);
     failures.succeeded(job.call, now);
+    favourites.attempted(job, true, now);
+    if (!chosen.isEmpty() && proven.size() < MOST_PROVEN) {
+      proven.put(job.call.position(), new Candidate(job.queue, job.call));
+    }
     job.queue.outcomeSent();
     bytesOnTheWay += job.bytes() + outcome.weight();
     if (job.isOld) {
@@ -405,6 +494,7 @@ final class CallSchedule {
   void noteTrouble(Job job, Cause cause, String exception) {
     long now = environment.nanos();
     failures.failed(job.call, job.isSlow(now), now);
+    favourites.attempted(job, false, now);
     if (!job.isOutdated) {
       job.queue.noteTrouble(job.call, cause, exception);
     }
@@ -440,6 +530,7 @@ final class CallSchedule {
         || isTooOldFor(line, job, now)
         || !line.hasRoomFor(job.queue, job.call.key())) {
       moveToDisk(job, false);
+      favourites.leftOnDisk(job.queue, job.call);
     } else {
       long pause =
           job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS
@@ -455,8 +546,11 @@ final class CallSchedule {
   }
 
   private boolean isTooOldFor(Line line, Job job, long now) {
-    boolean othersAreSlow = failures.wereSlowLately(now) || places.runsSlowAttempt(now);
-    return job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS && !(line == quick && othersAreSlow);
+    return job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS && !(line == quick && areSlow(now));
+  }
+
+  private boolean areSlow(long now) {
+    return failures.wereSlowLately(now) || places.runsSlowAttempt(now);
   }
 
   private void reviewLater() {
@@ -493,10 +587,37 @@ final class CallSchedule {
     }
     boolean waits = !jobs.isEmpty() || queues.stream().anyMatch(CallQueue::hasCallsOnDisk);
     queues.forEach(queue -> queue.review(waits));
+    favourites.forget(queue -> !waits);
+    chooseFavourites(waits && areSlow(now) && places.haveFavourites(), now);
     hasLeak = true;
     queues.forEach(this::resume);
     obstacles.review(waits ? queues : Set.of(), this::obstacleOf);
     nextReview = waits ? now + REVIEW_EVERY : NEVER;
+  }
+
+  /** Has the favourites read from disk, and leaves those that have been overtaken there again. */
+  private void chooseFavourites(boolean areNeeded, long now) {
+    chosen =
+        areNeeded
+            ? favourites.choose(
+                select(this::isReadyRetry), it -> mayStart(it.queue(), it.call()), now)
+            : Map.of();
+    Set<String> ids = new HashSet<>();
+    for (Candidate it : chosen.values().stream().flatMap(List::stream).toList()) {
+      if (ids.add(it.call().id()) && !jobs.containsKey(it.call().id())) {
+        favourites.takenFromDisk(it.call());
+        it.queue().sweep.readSoon(it.queue(), reader -> reader.readFavourite(it.call()));
+      }
+    }
+    select(job -> job.line == fetched && !ids.contains(job.call.id()))
+        .forEach(job -> moveToDisk(job, true));
+    for (Candidate it : proven.values()) {
+      CallQueue queue = it.queue();
+      if (queue.hasCallsOnDisk() && queue.sweep.maySweep() && !favourites.keepsHanging(it.call())) {
+        queue.sweep.readSoon(queue, reader -> reader.readProvenKey(it.call()));
+      }
+    }
+    proven.clear();
   }
 
   private void hurryAll(long now) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
@@ -282,7 +283,7 @@ public final class CallSweep implements StoredCalls.Listener {
     if (!made.isEmpty()) {
       List<PendingCall> calls = made;
       made = new ArrayList<>(0);
-      calls.forEach(call -> new CallReader(stored, queueOf(call.kind())).read(call, false));
+      calls.forEach(call -> new CallReader(stored, queueOf(call.kind())).readNew(call));
     }
     resumeAll();
     reviewIfNeeded();
@@ -307,6 +308,14 @@ public final class CallSweep implements StoredCalls.Listener {
 
   void readSoon(CallQueue queue) {
     soon(() -> readOld(queue));
+  }
+
+  void readSoon(CallQueue queue, Consumer<CallReader> step) {
+    soon(
+        () -> {
+          step.accept(new CallReader(stored, queue));
+          queue.runner.change(schedule -> schedule.resume(queue));
+        });
   }
 
   private void readOld(CallQueue queue) {

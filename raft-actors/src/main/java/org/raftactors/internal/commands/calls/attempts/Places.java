@@ -2,10 +2,13 @@ package org.raftactors.internal.commands.calls.attempts;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.commands.calls.attempts.Favourites.Sign;
 
 /**
  * The places of one kind of call on a node. Retries leave a quarter to the first attempts of
@@ -21,7 +24,8 @@ import java.util.Set;
  *
  * <p>A retry is <i>quick</i> if its key's last attempt has failed quickly. While one waits, all
  * other attempts leave it a place, unless there are fewer than four. So keys that hang do not delay
- * it, however many they are.
+ * it, however many they are. The {@link Favourites} of each sign get an eighth of the places, out
+ * of those for retries.
  */
 final class Places {
 
@@ -31,9 +35,11 @@ final class Places {
   private static final int PARTS_OF_HEAP = 32;
 
   private static final int LEAST_WITH_RESERVE = 4;
+  private static final int PLACES_FOR_A_FAVOURITE = 8;
 
   /** The places of one attempt. A large request takes several. */
-  private record Share(String key, int places, boolean isRetry, boolean isQuick) {}
+  private record Share(
+      String key, int places, boolean isRetry, boolean isQuick, @Nullable Sign sign) {}
 
   private record Rest(Share share, long until) {}
 
@@ -43,6 +49,7 @@ final class Places {
   private final Map<String, Integer> byKey = new HashMap<>();
   private final ArrayDeque<Rest> restsOfFirsts = new ArrayDeque<>(0);
   private final ArrayDeque<Rest> restsOfRetries = new ArrayDeque<>(0);
+  private final Map<Sign, Integer> bySign = new EnumMap<>(Sign.class);
   private int taken;
   private int takenByRetries;
   private int takenByQuick;
@@ -77,14 +84,22 @@ final class Places {
     return Math.max(freeForRetries(), Math.min(reserve(), freeForFirsts()));
   }
 
+  boolean haveFavourites() {
+    return size >= PLACES_FOR_A_FAVOURITE;
+  }
+
+  boolean hasFreeFor(Sign sign) {
+    return bySign.getOrDefault(sign, 0) < size / PLACES_FOR_A_FAVOURITE;
+  }
+
   boolean runsSlowAttempt(long now) {
     return !running.isEmpty() && running.keySet().iterator().next().isSlow(now);
   }
 
   /** A large request may take more places than are free, so that small ones cannot pass it. */
-  void take(Job job, boolean isRetry, boolean isQuick) {
+  void take(Job job, boolean isRetry, boolean isQuick, @Nullable Sign sign) {
     int places = 1 + (int) (job.bytes() / bytesOfPlace);
-    Share share = new Share(job.call.key(), places, isRetry, isQuick);
+    Share share = new Share(job.call.key(), places, isRetry, isQuick, sign);
     running.put(job, share);
     job.queue.running++;
     add(share, share.places());
@@ -94,6 +109,9 @@ final class Places {
     taken += places;
     takenByRetries += share.isRetry() ? places : 0;
     takenByQuick += share.isQuick() ? places : 0;
+    if (share.sign() != null) {
+      bySign.merge(share.sign(), places, Integer::sum);
+    }
     byKey.merge(share.key(), places, (held, more) -> held + more == 0 ? null : held + more);
   }
 
@@ -111,7 +129,8 @@ final class Places {
     ArrayDeque<Rest> rests = share.isRetry() ? restsOfRetries : restsOfFirsts;
     if (hasFailed) {
       // The place of a quick failure is the one that its retry gets.
-      Share resting = new Share(share.key(), share.places(), share.isRetry(), !job.isSlow(now));
+      Share resting =
+          new Share(share.key(), share.places(), share.isRetry(), !job.isSlow(now), share.sign());
       free(share);
       add(resting, resting.places());
       rests.add(new Rest(resting, now + REST_NANOS));
