@@ -175,7 +175,7 @@ class NamedApplicationsTest {
       try (InputStream stream = node.backup(LONG)) {
         BackupFile.write(stream, backup);
       }
-      assertThat(Files.readAllBytes(backup)[8]).as("the version of the format").isEqualTo((byte) 7);
+      assertThat(Files.readAllBytes(backup)[8]).as("the version of the format").isEqualTo((byte) 8);
       PartitionId owner = node.cluster().partitions().ownerOf(COUNTERS, "k0").orElseThrow().id();
       cluster.stop(N1);
       assertInspection(cluster.directory(N1), owner);
