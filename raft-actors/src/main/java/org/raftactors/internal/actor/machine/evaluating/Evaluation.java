@@ -474,7 +474,7 @@ public final class Evaluation<C, R> {
             applier.span(parent, command, delivery != null),
             changes,
             () -> resultOf(request, key, at, command, hasCaller, changes));
-    if (isHeld(delivery, place, run)) {
+    if (isHeld(request, place, command, run)) {
       throw new Declined(RejectCause.MESSAGES_DIFFER);
     }
     return run;
@@ -539,16 +539,20 @@ public final class Evaluation<C, R> {
   }
 
   /**
-   * Only its changes show all keys of a command. The outcome of a call is a fact, which a held key
-   * must still learn.
+   * Only its changes show all keys of a command. A command without changes is held by the key that
+   * it names, because its result may rest on a wrong state. The outcome of a call is a fact, which
+   * a held key must still learn.
    */
-  private boolean isHeld(@Nullable Packet packet, int place, Verdict.Run run) {
+  private boolean isHeld(Request request, int place, C command, Verdict.Run run) {
     Hold hold = applier.check.hold();
+    Packet packet = request.body().packet();
     if (packet != null) {
       return packet.kind() == Packet.Kind.DELIVER && hold.rejects(packet.letters().get(place));
     }
+    boolean isPlain = request.entry.kind() == EntryKind.COMMAND;
     return !hold.isEmpty()
-        && Changes.keysOf(run.changes()).stream().anyMatch(key -> hold.rejects(key, null));
+        && (applier.check.isHeld(command, isPlain ? null : request.read.entry().position())
+            || Changes.keysOf(run.changes()).stream().anyMatch(key -> hold.rejects(key, null)));
   }
 
   /** Throws if the command's key is suspended. */

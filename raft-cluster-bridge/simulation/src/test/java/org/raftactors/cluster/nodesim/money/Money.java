@@ -194,8 +194,14 @@ public final class Money {
         || !order.id().startsWith(cluster)
         || !booking.sender().isEmpty()) {
       world.fail(JUDGE, machine + " has booked " + booking + ", which no caller has wanted");
-    } else if (namesKeys && isHeld(order.account())) {
-      world.fail(JUDGE, machine + " has booked " + booking + " before the repair of its pairs");
+    } else if (namesKeys && !misfitsOf(order.account()).isEmpty()) {
+      world.fail(
+          JUDGE,
+          machine
+              + " has booked "
+              + booking
+              + " before the repair of "
+              + misfitsOf(order.account()));
     } else if (order.kind() == Order.Kind.DEPOSIT) {
       cents += order.cents();
     }
@@ -204,9 +210,10 @@ public final class Money {
     }
   }
 
-  private boolean isHeld(String account) {
+  private List<Pair> misfitsOf(String account) {
     return pairs.values().stream()
-        .anyMatch(it -> it.awaitsRepair() && List.of(it.from(), it.to()).contains(account));
+        .filter(it -> it.awaitsRepair() && List.of(it.from(), it.to()).contains(account))
+        .toList();
   }
 
   /**

@@ -68,8 +68,8 @@ class MoneyTest {
 
   private void deliverAMessage() {
     money.pair(FROM, TO).reminded(new Order(TO, Order.Kind.CREDIT, "b1", 0, "-"), 0);
-money.pair(FROM, TO).hadLetter();
-}
+    money.pair(FROM, TO).hadLetter();
+  }
 
   /** Returns a state in which one message has arrived. */
   private static Books withMarks(OptionalLong retiredAt) {

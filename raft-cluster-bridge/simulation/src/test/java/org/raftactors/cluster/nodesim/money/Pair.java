@@ -90,11 +90,13 @@ public final class Pair {
     return isShortLived(name) || rules.forgets;
   }
 
-  /** Returns this judge's number of a listed message, or -1 if the message was never due. */
+  /**
+   * Returns this judge's number of a listed message, or -1 if the message was never due. The
+   * product gives no number to a direct message, so only the command identifies a message.
+   */
   public long numberOf(StalledPair item) {
-    return mayBeginAgain()
-        ? numbers.getOrDefault(item.command().orElse("").strip(), -1L)
-        : item.next();
+    long otherwise = mayBeginAgain() ? -1 : item.next();
+    return numbers.getOrDefault(item.command().orElse("").strip(), otherwise);
   }
 
   /** Judges a state at rest in a run that forgets no pairs, where the audit needs all marks. */
