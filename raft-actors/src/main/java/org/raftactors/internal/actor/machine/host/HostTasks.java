@@ -36,7 +36,12 @@ final class HostTasks {
     this.testClock = TestClock.of(actor.getSystem());
     this.tracing = Tracing.get(actor.getSystem());
     this.label = label;
-    this.handler = message -> tracing.ofNoRequest().run(() -> handler.accept(message));
+    this.handler = apart(handler);
+  }
+
+  /** Runs each step outside of all requests, so that none finds what another left in the thread. */
+  <T> Consumer<T> apart(Consumer<T> step) {
+    return input -> tracing.ofNoRequest().run(() -> step.accept(input));
   }
 
   /**

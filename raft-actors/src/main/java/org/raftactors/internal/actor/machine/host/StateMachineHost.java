@@ -206,7 +206,7 @@ public final class StateMachineHost<C, Q, R> {
             tasks,
             blueprint.environment().clock(),
             replica.leads(),
-            this::onQuery,
+            tasks.apart(this::onQuery),
             this::onLateQuery);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.facts = new MachineFacts(blueprint, replica.stored());
