@@ -108,14 +108,16 @@ final class RollingUpgrade {
     assertNoWayBack();
   }
 
-  /** The last release refuses the data of the new level, and leaves them usable. */
+  /** The last release does not check the level itself, so the other nodes must name the mistake. */
   private void assertNoWayBack() throws Exception {
     NodeProcess node = cluster.node(3);
     assertThat(node.terminate()).isZero();
     node.install(OLD.script());
     node.start();
-    assertThat(node.awaitExit()).isNotZero();
-    assertThat(node.outputTail(40)).contains("level " + FormatLevel.NEWEST);
+    awaiting("the warning")
+        .untilAsserted(
+            () -> assertThat(cluster.node(1).output()).contains("node n3 runs release 0.8.0"));
+    node.kill();
     node.install(NEW);
     node.start();
     cluster.awaitReady(node);

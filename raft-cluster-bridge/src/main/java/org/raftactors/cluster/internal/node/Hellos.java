@@ -325,6 +325,14 @@ final class Hellos {
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
+  private void warnOfOldRelease(String node, int level) {
+    warn(
+        node,
+        "node %s runs %s, which cannot read what its cluster writes: it is not listened to until it is started with the release of the other nodes"
+            .formatted(
+                node, level < FormatLevel.BASE ? "a release before 0.8.0" : "release 0.8.0"));
+  }
+
   /**
    * Tells whether to listen to a hello.
    *
@@ -338,11 +346,8 @@ final class Hellos {
           "node %s speaks version %d of the node protocol, node %s only %d: it is not listened to"
               .formatted(from, hello.version(), self, NodeCommand.VERSION));
       return false;
-    } else if (hello.level() < FormatLevel.BASE) {
-      warn(
-          from,
-          "node %s runs a release before 0.8.0, which cannot read what its cluster writes: it is not listened to until it is started with the release of the other nodes"
-              .formatted(from));
+    } else if (hello.level() < Math.max(FormatLevel.BASE, map.get().level())) {
+      warnOfOldRelease(from, hello.level());
       return false;
     }
     if (!hello.to().equals(self)) {
