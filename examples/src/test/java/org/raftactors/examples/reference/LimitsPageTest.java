@@ -49,7 +49,7 @@ class LimitsPageTest {
       Beyond these limits, requests are rejected with `OVERLOADED`.
 
       - A client has {raft-actors.node.client.max-in-flight} requests in flight (`max-in-flight`), within four fifths of its share of the heap (`max-in-flight-bytes`).
-      - A write at its leader, or a read behind other queries, may expect to wait {raft-actors.partition.max-queue-time} (`max-queue-time`).
+      - A replica rejects a write or a read that would wait in its queue for more than {raft-actors.partition.max-queue-time} (`max-queue-time`).
       - A partition holds {raft-actors.partition.max-uncommitted-bytes} of uncommitted writes (`max-uncommitted-bytes`), and {raft-actors.partition.max-apply-backlog-bytes} of unapplied entries (`max-apply-backlog-bytes`).
       - A replica holds {raft-actors.partition.max-pending-reads} reads (`max-pending-reads`).
 
