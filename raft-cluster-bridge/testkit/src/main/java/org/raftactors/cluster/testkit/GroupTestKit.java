@@ -70,7 +70,7 @@ public final class GroupTestKit {
     return new GroupTestKit(system, name, replicas, PATIENCE);
   }
 
-  /** {@return the number of the leader, once a majority runs and is connected, and has one} */
+  /** {@return the number of the only leader, once a majority runs, is connected, and has one} */
   public int leader() {
     ReplicaId leader =
         await(

@@ -24,22 +24,24 @@ public final class GroupLeader {
 
   /**
    * Returns the leader once a majority is connected, and runs in its term, except for failed
-   * replicas. It blocks for their answers, so each of them has then handled the messages that it
-   * got before.
+   * replicas. A former leader that is cut off must have stepped down, because the next leader waits
+   * for its calls until then. It blocks for the answers, so each replica has then handled the
+   * messages that it got before.
    */
   public static Optional<ReplicaId> find(ActorSystem<?> system, GroupDirectory group) {
     List<PartitionStatus> statuses = new ArrayList<>();
-    ProcessEnvironment process = ProcessEnvironment.of(system);
     for (ActorRef<Command> replica : group.majority()) {
-      var answer =
-          DirectAsk.<Command, PartitionStatus>stage(replica, Describe::new, ONE_ANSWER, system);
-      var inRealTime = process.orTimeout(answer.toCompletableFuture(), ONE_ANSWER);
-      PartitionStatus status =
-          process.join(inRealTime.handle((it, none) -> Optional.ofNullable(it))).orElse(null);
+      PartitionStatus status = describe(system, replica).orElse(null);
       if (status == null || (status.state() != State.RUNNING && status.state() != State.FAILED)) {
         return Optional.empty();
       } else if (status.state() == State.RUNNING) {
         statuses.add(status);
+      }
+    }
+    for (ReplicaId cut : group.cut()) {
+      var status = group.find(cut).flatMap(replica -> describe(system, replica));
+      if (status.filter(it -> it.role() == Role.LEADER).isPresent()) {
+        return Optional.empty();
       }
     }
     return statuses.stream()
@@ -47,5 +49,14 @@ public final class GroupLeader {
         .filter(leader -> statuses.stream().allMatch(other -> other.term() == leader.term()))
         .findFirst()
         .map(PartitionStatus::replica);
+  }
+
+  private static Optional<PartitionStatus> describe(
+      ActorSystem<?> system, ActorRef<Command> replica) {
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    var answer =
+        DirectAsk.<Command, PartitionStatus>stage(replica, Describe::new, ONE_ANSWER, system);
+    var inRealTime = process.orTimeout(answer.toCompletableFuture(), ONE_ANSWER);
+    return process.join(inRealTime.handle((it, none) -> Optional.ofNullable(it)));
   }
 }
