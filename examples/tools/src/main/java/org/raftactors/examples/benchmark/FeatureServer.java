@@ -105,7 +105,9 @@ final class FeatureServer {
           case LEDGER -> new FeatureServer(WalletServer.configuration(arguments)).startLedger();
           case VIEWED -> new FeatureServer(WalletServer.configuration(arguments)).startViewed();
           case GROUP -> new FeatureServer(ofGroup(arguments)).startGroup(arguments[0]);
-          case REMOTE -> new FeatureServer(ofRemoteClient()).startRemoteClient();
+          case REMOTE ->
+              new FeatureServer(RemoteLoader.configuration(System.getProperty(NODES)))
+                  .startRemoteClient();
         };
     sayings.say("ready");
     sayings.obey(
@@ -120,20 +122,6 @@ final class FeatureServer {
     return ConfigFactory.parseMap(
             Map.of("pekko.actor.provider", "cluster", "pekko.cluster.seed-nodes", seeds))
         .withFallback(WalletServer.place(arguments).withoutPath("raft-actors.node"));
-  }
-
-  private static Config ofRemoteClient() {
-    return ConfigFactory.parseMap(
-            Map.of(
-                "pekko.actor.provider",
-                "remote",
-                "pekko.remote.artery.canonical.hostname",
-                "127.0.0.1",
-                "pekko.remote.artery.canonical.port",
-                0,
-                "raft-actors.remote.nodes",
-                List.of(System.getProperty(NODES).split(",", -1))))
-        .withFallback(ConfigFactory.parseResources("raft-remote.conf"));
   }
 
   private FeatureServer startWallet() {
@@ -184,9 +172,9 @@ final class FeatureServer {
   }
 
   private FeatureServer startRemoteClient() {
-    RaftRemote remote = RaftRemote.get(system);
+    RaftRemote remote = RemoteLoader.connect(system);
     wallets.put(MAIN, new WalletLoads(system, remote.mainClient(Wallet.CODECS)));
-    remote.partitions(PATIENCE).toCompletableFuture().join();
+
     return this;
   }
 

@@ -55,8 +55,7 @@ final class HttpSides {
           boolean isSmoke = s.options().features().smoke();
           int seconds = s.options().measureSeconds() * (isSmoke ? 1 : OVERLOAD_IN_TURNS);
           ObjectNode figures =
-              new ServiceTurns(audited(s, Rig.STARTER), s.options())
-                  .overload(List.of(4), isSmoke ? 0 : 1, seconds);
+              ServiceTurns.overload(audited(s, Rig.STARTER), List.of(4), isSmoke ? 0 : 1, seconds);
           // A capacity that has grown meanwhile must not flatter the share.
           double before = figures.path("ops_s").asDouble();
           double capacity = Math.max(before, mix(s, OVERLOAD_IN_TURNS).path("ops_s").asDouble());

@@ -25,11 +25,11 @@ final class RemoteLoader {
    */
   public static void main(String[] arguments) throws Exception {
     Sayings sayings = new Sayings();
+    // With the nodes' settings for threads and remoting, only the client differs.
+    Config config = configuration(arguments[0]).withFallback(ConfigFactory.defaultApplication());
     ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), "benchmark", configuration(arguments[0]));
-    RaftRemote remote = RaftRemote.get(system);
-    RaftClient<Sample, Long, Long> client = remote.client(Tally.CODECS);
-    remote.partitions(Duration.ofMinutes(1)).toCompletableFuture().get();
+        ActorSystem.create(Behaviors.empty(), "benchmark", ConfigFactory.load(config));
+    RaftClient<Sample, Long, Long> client = connect(system).client(Tally.CODECS);
     LoadRunner runner =
         new LoadRunner(system, DispatcherSelector.fromConfig(BenchmarkServer.DISPATCHER), sayings);
     Target.Factory target =
@@ -45,8 +45,12 @@ final class RemoteLoader {
         });
   }
 
-  /** Uses the nodes' settings for threads and remoting, so that only the client differs. */
-  private static Config configuration(String nodes) {
+  /**
+   * Returns the settings of a process without a replica.
+   *
+   * @param nodes separated by commas
+   */
+  static Config configuration(String nodes) {
     Map<String, Object> settings =
         Map.of(
             "pekko.actor.provider",
@@ -58,10 +62,15 @@ final class RemoteLoader {
             "raft-actors.remote.nodes",
             List.of(nodes.split(",", -1)));
     boolean tls = NodeSecurity.hasTls(ConfigFactory.systemProperties());
-    return ConfigFactory.load(
-        ConfigFactory.parseMap(settings)
-            .withFallback(
-                ConfigFactory.parseResources(tls ? "raft-remote-tls.conf" : "raft-remote.conf"))
-            .withFallback(ConfigFactory.defaultApplication()));
+    return ConfigFactory.parseMap(settings)
+        .withFallback(
+            ConfigFactory.parseResources(tls ? "raft-remote-tls.conf" : "raft-remote.conf"));
+  }
+
+  /** Returns the process's way to the cluster, once a node has answered. */
+  static RaftRemote connect(ActorSystem<?> system) {
+    RaftRemote remote = RaftRemote.get(system);
+    remote.partitions(Duration.ofMinutes(1)).toCompletableFuture().join();
+    return remote;
   }
 }

@@ -26,6 +26,7 @@ import org.raftactors.examples.service.NetworkTrial;
 import org.raftactors.examples.service.Priorities;
 import org.raftactors.examples.service.RestateService;
 import org.raftactors.examples.service.Service;
+import org.raftactors.examples.service.ServiceWithLeaders;
 import org.raftactors.examples.service.Starter;
 import org.raftactors.examples.service.StarterService;
 
@@ -113,8 +114,9 @@ final class ServiceScenario {
   }
 
   /** Prepares a cluster of each system. */
-  private List<Service> clusters(Callable<List<? extends Host>> hosts, Path home) throws Exception {
-    List<Service> all = new ArrayList<>();
+  private List<ServiceWithLeaders> clusters(Callable<List<? extends Host>> hosts, Path home)
+      throws Exception {
+    List<ServiceWithLeaders> all = new ArrayList<>();
     for (Starter starter : starters) {
       all.add(own(new StarterService(starter, hosts.call(), sizes.accounts(), home)));
     }
@@ -171,7 +173,7 @@ final class ServiceScenario {
                     "benchmark: starting nodes and callers compete with the running nodes, which"
                         + " is unfair to JVMs. Run as root on Linux to avoid that. "
                         + failure));
-    List<Service> clusters =
+    List<ServiceWithLeaders> clusters =
         clusters(() -> Collections.nCopies(ServiceOptions.NODES, Host.LOCAL), root);
     List<ServiceTurns> systems = clusters.stream().map(c -> new ServiceTurns(c, options)).toList();
     for (ServiceTurns system : systems) {
@@ -231,7 +233,7 @@ final class ServiceScenario {
           networks.add(network);
           return Stream.generate(network::addMachine).limit(ServiceOptions.NODES).toList();
         };
-    List<Service> clusters = clusters(machines, root.resolve("network"));
+    List<ServiceWithLeaders> clusters = clusters(machines, root.resolve("network"));
     for (Service service : clusters) {
       open(service);
     }
@@ -239,7 +241,7 @@ final class ServiceScenario {
     try {
       // A system that heals early does not wait, so the slowest system alone decides the length.
       List<Future<List<ObjectNode>>> running = new ArrayList<>();
-      for (Service service : clusters) {
+      for (ServiceWithLeaders service : clusters) {
         Network network = networks.get(running.size());
         running.add(threads.submit(() -> faults(cases, network, service)));
       }
@@ -257,7 +259,7 @@ final class ServiceScenario {
     }
   }
 
-  private List<ObjectNode> faults(List<Case> cases, Network network, Service service)
+  private List<ObjectNode> faults(List<Case> cases, Network network, ServiceWithLeaders service)
       throws Exception {
     NetworkTrial trial = new NetworkTrial(network, service, MOST_OUTAGE_SECONDS);
     // TCP's back-off can make an outage last as long again as its cause.
@@ -340,7 +342,7 @@ final class ServiceScenario {
     }
   }
 
-  private void compare(Case chosen, List<Service> services) {
+  private void compare(Case chosen, List<? extends Service> services) {
     compare(chosen.word(), chosen.figures(), services);
   }
 

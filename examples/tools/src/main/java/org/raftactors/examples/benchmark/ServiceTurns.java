@@ -13,6 +13,7 @@ import org.raftactors.examples.service.Patience;
 import org.raftactors.examples.service.Priorities;
 import org.raftactors.examples.service.Service;
 import org.raftactors.examples.service.ServiceLoad;
+import org.raftactors.examples.service.ServiceWithLeaders;
 import org.raftactors.examples.service.StarterService;
 import org.raftactors.examples.service.Waits;
 
@@ -34,12 +35,12 @@ final class ServiceTurns {
   /** A node that has just opened its port is slow for longer than it takes to start. */
   private static final int AFTER_DEPLOYMENT_SECONDS = 15;
 
-  private final Service service;
+  private final ServiceWithLeaders service;
   private final Options options;
   private final ServiceOptions sizes;
   private int restarted;
 
-  ServiceTurns(Service service, Options options) {
+  ServiceTurns(ServiceWithLeaders service, Options options) {
     this.service = service;
     this.options = options;
     this.sizes = options.service();
@@ -83,11 +84,12 @@ final class ServiceTurns {
   }
 
   ObjectNode overload() throws Exception {
-    return overload(List.of(2, 4), options.warmSeconds(), options.measureSeconds());
+    return overload(service, List.of(2, 4), options.warmSeconds(), options.measureSeconds());
   }
 
   /** Finds the capacity, and then offers multiples of it. */
-  ObjectNode overload(List<Integer> multiples, int warm, int measure) throws Exception {
+  static ObjectNode overload(Service service, List<Integer> multiples, int warm, int measure)
+      throws Exception {
     double capacity;
     try (var load = new ServiceLoad(service, Patience.PATIENT, IN_FLIGHT_AT_CAPACITY)) {
       capacity = period(load, ServiceLoad.CLOSED, warm, measure).answeredRate;
@@ -103,7 +105,7 @@ final class ServiceTurns {
         load.countInTallies();
         period = period(load, times * capacity, warm, measure);
       }
-      long applied = settledTallies() - before;
+      long applied = settledTallies(service) - before;
       double wasted = applied == 0 ? 0 : 1 - (double) period.waits.answeredCounts() / applied;
       String suffix = "_" + times + "x";
       figures
@@ -131,7 +133,7 @@ final class ServiceTurns {
   }
 
   /** Returns the tallies once the service has worked off the requests of callers that have gone. */
-  private long settledTallies() throws Exception {
+  private static long settledTallies(Service service) throws Exception {
     long before;
     long now = service.tallies();
     do {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Nodes of etcd with its defaults. Each write is a put, and each read is linearizable. */
-public final class EtcdService extends Service {
+public final class EtcdService extends ServiceWithLeaders {
 
   public static final String NAME = "etcd";
 

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.raftactors.examples.service.Request.Action;
 
 /** A service that moves money, and the balances that its answers imply. */
-public abstract class MoneyService extends Service {
+public abstract class MoneyService extends ServiceWithLeaders {
 
   private static final int AUDIT_SECONDS = 120;
 

@@ -29,11 +29,11 @@ public final class NetworkTrial {
   private static final int FALLING_ASLEEP_SECONDS = 5;
 
   private final Network network;
-  private final Service service;
+  private final ServiceWithLeaders service;
   private final int limitSeconds;
 
   /** The limit is the longest outage that is waited for. */
-  public NetworkTrial(Network network, Service service, int limitSeconds) {
+  public NetworkTrial(Network network, ServiceWithLeaders service, int limitSeconds) {
     this.network = network;
     this.service = service;
     this.limitSeconds = limitSeconds;

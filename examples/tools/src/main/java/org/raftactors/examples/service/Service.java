@@ -2,7 +2,6 @@ package org.raftactors.examples.service;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -46,8 +45,6 @@ public abstract class Service implements AutoCloseable {
   abstract long tally(Answer answer) throws IOException;
 
   abstract int partitionOf(int account);
-
-  abstract int partitionsLedBy(Node node) throws IOException;
 
   abstract boolean isReady(Node node);
 
@@ -127,21 +124,6 @@ public abstract class Service implements AutoCloseable {
     }
     node.launch(isIdle);
     launched.add(node.process());
-  }
-
-  /** Returns the node that leads the most partitions. */
-  public Node leader() throws Exception {
-    List<Integer> counts = new ArrayList<>();
-    await(
-        "a leader",
-        () -> {
-          counts.clear();
-          for (Node node : nodes) {
-            counts.add(partitionsLedBy(node));
-          }
-          return Collections.max(counts) > 0;
-        });
-    return nodes.get(counts.indexOf(Collections.max(counts)));
   }
 
   /** Stops all nodes at the same moment with SIGSTOP, so that they use no processor. */

@@ -75,11 +75,6 @@ public final class SpringService extends Service {
   }
 
   @Override
-  int partitionsLedBy(Node node) {
-    throw new UnsupportedOperationException("the example has no route that names its leaders");
-  }
-
-  @Override
   boolean isReady(Node node) {
     return Connection.ask(node.http(), "GET /actuator/health/readiness", "").status() == 200;
   }

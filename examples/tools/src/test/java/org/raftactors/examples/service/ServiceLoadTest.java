@@ -63,11 +63,6 @@ class ServiceLoadTest {
     }
 
     @Override
-    int partitionsLedBy(Node node) {
-      return 1;
-    }
-
-    @Override
     boolean isReady(Node node) {
       return true;
     }
