@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,19 +41,40 @@ class ReadTimesTest {
     cluster.close();
   }
 
-  @Test
-  void readOnTheNodeOfAFollower_takesOneRoundTrip_afterItsClientHasFoundTheLeader() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 12})
+  void readOnTheNodeOfAFollower_takesOneRoundTrip_afterItsClientHasFoundTheLeader(int delayMillis) {
     assertThat(cluster.answer(cluster.clients.write(node(1).process(), KEY))).isTrue();
-    Set<String> all = Set.of("n1", "n2", "n3");
-    cluster
-        .site
-        .network()
-        .add(new Network.Fault(all, all, Set.of(Network.Port.values()), 0, 2 * MILLI));
+    cluster.site.network().add(delay(delayMillis));
+    reads(node(1)); // If these are slow, the client tries the leader for a second.
 
     double oneRoundTrip = reads(node(0)).getAverage();
 
     assertThat(oneRoundTrip).isGreaterThan(MILLI);
     assertThat(reads(node(1)).getAverage()).isLessThan(1.4 * oneRoundTrip);
+  }
+
+  @Test
+  void readsOnTheNodeOfAFollower_stayThere_afterOnePauseHasDelayedManyOfThem() {
+    assertThat(cluster.answer(cluster.clients.write(node(1).process(), KEY))).isTrue();
+    cluster.site.network().add(delay(2));
+    double before = reads(node(1)).getAverage();
+
+    Network.Fault pause = delay(20);
+    cluster.site.network().add(pause);
+    var delayed =
+        Stream.generate(() -> cluster.clients.read(node(1).process(), KEY, ReadLevel.LINEARIZABLE))
+            .limit(64)
+            .toList();
+    delayed.forEach(read -> assertThat(cluster.answer(read)).isTrue());
+    cluster.site.network().remove(pause);
+
+    assertThat(reads(node(1)).getAverage()).isLessThan(1.3 * before);
+  }
+
+  private static Network.Fault delay(int mostMillis) {
+    Set<String> all = Set.of("n1", "n2", "n3");
+    return new Network.Fault(all, all, Set.of(Network.Port.values()), 0, mostMillis * MILLI);
   }
 
   @ParameterizedTest

@@ -14,20 +14,46 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * Decides whether a linearizable read briefly tries the replica on this node. Of three replicas, a
  * follower here serves after one round trip, and a leader elsewhere after two. But the follower
- * must first store and apply what is committed, so its delays are remembered for a second. For any
- * thread; a wrong entry costs only time.
+ * must first store and apply what is committed, so reads go to the leader for a second if the
+ * follower is slow. For any thread; a wrong entry costs only time.
+ *
+ * <p>A pause, a busy processor or a long round trip also delay answers, and the way to the leader
+ * would only add to these. So the follower must be slow on average, and slower than the leader was.
  */
 public final class OwnReplicas {
 
   private static final long MEMORY = Duration.ofSeconds(1).toNanos();
+  private static final long MEMORY_OF_LEADER = Duration.ofSeconds(30).toNanos();
 
   /** The part of {@code read-attempt-timeout} from which an answer is slow. */
   private static final int SLOW_DIVISOR = 200;
 
-  private final ClientEnvironment environment;
+  /** A moving average of the time for an answer. Reads that overlap count as one. */
+  private static final class Average {
+    private static final int SAMPLES = 16;
 
-  /** After a slow or overdue answer or a rejection, a known leader is preferred. */
-  private final Map<PartitionId, Long> slowUntil = new ConcurrentHashMap<>();
+    private long nanos;
+    private long sampledAt;
+
+    void add(long askedAt, long now) {
+      if (askedAt >= sampledAt) {
+        nanos += (now - askedAt - nanos) / SAMPLES;
+        sampledAt = now;
+      }
+    }
+  }
+
+  /** What the reads of one partition have met. Its lock guards the averages. */
+  private static final class Times {
+    final Average here = new Average();
+    final Average elsewhere = new Average();
+
+    /** After slow answers, an overdue answer or a rejection, a known leader is preferred. */
+    volatile long slowUntil;
+  }
+
+  private final ClientEnvironment environment;
+  private final Map<PartitionId, Times> times = new ConcurrentHashMap<>();
 
   public OwnReplicas(ClientEnvironment environment) {
     this.environment = environment;
@@ -39,28 +65,39 @@ public final class OwnReplicas {
       return null;
     }
     ReplicaId own = environment.routes().nearest(partition);
-    long now = environment.now();
     boolean prefersLeader =
         leader.isPresent()
-            && (leader.get().equals(own) || now < slowUntil.getOrDefault(partition.id(), 0L));
+            && (leader.get().equals(own) || environment.now() < of(partition.id()).slowUntil);
     boolean isFit = environment.standIns().nearestCurrent(partition).equals(own);
     return isFit && !prefersLeader ? own : null;
   }
 
-  void replied(PartitionId partition, long askedAt, boolean hasServed) {
+  /** Notes that a replica, here or elsewhere, has served a linearizable read. */
+  void served(PartitionId partition, boolean isHere, long askedAt) {
     long now = environment.now();
     long slow = environment.settings().readAttemptTimeout().toNanos() / SLOW_DIVISOR;
-    if (!hasServed || now - askedAt > slow) {
-      slowUntil.put(partition, now + MEMORY);
+    Times known = of(partition);
+    synchronized (known) {
+      (isHere ? known.here : known.elsewhere).add(askedAt, now);
+      long ofLeader =
+          now - known.elsewhere.sampledAt < MEMORY_OF_LEADER ? known.elsewhere.nanos : 0;
+      if (isHere && Math.min(now - askedAt, known.here.nanos) > Math.max(slow, ofLeader)) {
+        known.slowUntil = now + MEMORY;
+      }
     }
   }
 
-  void overdue(PartitionId partition) {
-    slowUntil.put(partition, environment.now() + MEMORY);
+  /** Notes that the replica here has rejected a read, or that its answer is overdue. */
+  void failed(PartitionId partition) {
+    of(partition).slowUntil = environment.now() + MEMORY;
+  }
+
+  private Times of(PartitionId partition) {
+    return times.computeIfAbsent(partition, _ -> new Times());
   }
 
   /** Forgets the partitions that are gone. */
   public void follow(ClusterMap map) {
-    slowUntil.keySet().removeIf(partition -> map.partition(partition) == null);
+    times.keySet().removeIf(partition -> map.partition(partition) == null);
   }
 }

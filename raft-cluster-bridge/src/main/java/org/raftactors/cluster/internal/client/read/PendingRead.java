@@ -313,13 +313,16 @@ public final class PendingRead extends Addressed {
     @Override
     public Runnable answered(Object reply, boolean isLate) {
       ReadResult<byte[]> result = outcome(reply);
-      if (replica.path().address().hasLocalScope()) {
-        client.own().replied(on.owner().id(), askedAt, result instanceof ReadResult.Answered);
+      boolean isHere = replica.path().address().hasLocalScope();
+      if (result instanceof ReadResult.Answered && level.equals(ReadLevel.LINEARIZABLE)) {
+        client.own().served(on.owner().id(), isHere, askedAt);
+      } else if (result instanceof ReadResult.Rejected && isHere) {
+        client.own().failed(on.owner().id());
       }
       if (result instanceof ReadResult.Rejected<byte[]> no) {
         if (isLate && Retries.isWorthwhile(no)) {
           return PendingRead::nothing; // The plan has moved on.
-        } else if (replica.path().address().hasGlobalScope()
+        } else if (!isHere
             && (Retries.isOfOneReplica(no) || no.reason() == RejectReason.NOT_LEADER)) {
           hasFailed();
         }
@@ -337,7 +340,7 @@ public final class PendingRead extends Addressed {
     @Override
     public Runnable overdue() {
       if (replica.path().address().hasLocalScope()) {
-        client.own().overdue(on.owner().id());
+        client.own().failed(on.owner().id());
       }
       hasFailed();
       client.holders().forget(on.owner().id());
