@@ -2,6 +2,7 @@ package org.raftactors;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import org.raftactors.internal.support.util.CopiedView;
 
 /**
  * The state of a {@link StateMachine} as of one log position, for as long as it takes to write it
@@ -49,31 +50,35 @@ public interface SnapshotView extends AutoCloseable {
    */
   default SnapshotView andThen(SnapshotView next) {
     SnapshotView first = this;
-    return new SnapshotView() {
-      @Override
-      public void writeTo(OutputStream out) throws IOException {
-        first.writeTo(out);
-        next.writeTo(out);
-      }
+    SnapshotView both =
+        new SnapshotView() {
+          @Override
+          public void writeTo(OutputStream out) throws IOException {
+            first.writeTo(out);
+            next.writeTo(out);
+          }
 
-      @Override
-      public void close() {
-        try {
-          first.close();
-        } finally {
-          next.close();
-        }
-      }
-    };
+          @Override
+          public void close() {
+            try {
+              first.close();
+            } finally {
+              next.close();
+            }
+          }
+        };
+    return new CopiedView(both, CopiedView.bytesOf(first) + CopiedView.bytesOf(next));
   }
 
   /**
-   * A view of a state that is small enough to be turned into bytes at once.
+   * A view of a state that is small enough to be turned into bytes at once. A backup needs a view
+   * of every partition at one instant. Once such views fill an eighth of the heap, the other
+   * partitions on the heap wait until their views can be written, but for at most ten seconds.
    *
    * @param state the whole state, not to be changed afterwards
    * @return a view of it
    */
   static SnapshotView of(byte[] state) {
-    return out -> out.write(state);
+    return new CopiedView(out -> out.write(state), state.length);
   }
 }

@@ -21,6 +21,7 @@ import org.raftactors.internal.core.once.ResultMemory;
 import org.raftactors.internal.support.format.FormatLevel;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.util.CopiedView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -388,8 +389,8 @@ public final class Tenancy {
         throw new IllegalStateException("the view before is still being written");
       }
     }
-    TrackedView taken =
-        new TrackedView(label, of.snapshot(), this::viewClosed, this::storageFailed);
+    SnapshotView own = of.snapshot();
+    TrackedView taken = new TrackedView(label, own, this::viewClosed, this::storageFailed);
     synchronized (this) {
       uses.merge(Use.VIEW, 1, Integer::sum); // the caller's own use is not over
       view = taken;
@@ -397,7 +398,7 @@ public final class Tenancy {
     if (left) {
       taken.revoke();
     }
-    return taken;
+    return new CopiedView(taken, CopiedView.bytesOf(own));
   }
 
   private void viewClosed() {

@@ -3,6 +3,7 @@ package org.raftactors.internal.commands.snapshot;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
@@ -34,6 +35,8 @@ public final class SnapshotLimits implements Extension {
 
   private final Executor blocking;
   private final Permits writes;
+  private final Permits heapWrites;
+  private final AtomicLong keptBytes = new AtomicLong();
   private final Permits sends;
   private final Permits receives;
   private final long bytesPerSecond;
@@ -45,6 +48,7 @@ public final class SnapshotLimits implements Extension {
   private SnapshotLimits(SettingsReader in, Executor blocking) {
     this.blocking = blocking;
     this.writes = new Permits(in.number("max-concurrent-writes"));
+    this.heapWrites = new Permits(in.number("max-concurrent-writes"));
     this.sends = new Permits(in.number("max-concurrent-sends"));
     this.receives = new Permits(in.number("max-concurrent-receives"));
     long bytes = in.size("send-bytes-per-second", MIN_RATE);
@@ -113,6 +117,16 @@ public final class SnapshotLimits implements Extension {
     return writes;
   }
 
+  /** A state on the heap may stand still until a backup has its view, so it waits for no disk. */
+  Permits heapWrites() {
+    return heapWrites;
+  }
+
+  /** {@return the bytes of the copies that were made for a backup, and wait for their turn} */
+  public AtomicLong keptBytes() {
+    return keptBytes;
+  }
+
   Permits sends() {
     return sends;
   }
@@ -127,6 +141,6 @@ public final class SnapshotLimits implements Extension {
 
   /** {@return whether a snapshot waits for its turn to be written} */
   public boolean areWritesQueued() {
-    return writes.areWanted();
+    return writes.areWanted() || heapWrites.areWanted();
   }
 }

@@ -309,7 +309,9 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     state = State.WAITING;
     noteWork(true);
     ActorRef<Command> self = getContext().getSelf();
-    permit = limits.writes().request(() -> self.tell(Granted.INSTANCE));
+    boolean isOfHeap = reserved != null && reserved.reservation().reached().getNow(false);
+    Permits permits = isOfHeap ? limits.heapWrites() : limits.writes();
+    permit = permits.request(() -> self.tell(Granted.INSTANCE));
   }
 
   private Behavior<Command> onTakeAnyway() {
@@ -399,6 +401,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
       view(anyway); // only now: a view that waits would hold on to memory
     } else if (!endsReleased(reserve)) {
       reserved = null;
+      reserve.reservation().turn().complete(true);
       requests.serveOnly(reserve.number());
       askedAnyway = false;
       askForView(false);

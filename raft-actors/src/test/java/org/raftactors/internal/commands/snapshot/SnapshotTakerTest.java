@@ -178,6 +178,7 @@ class SnapshotTakerTest {
             new CompletableFuture<>(),
             new CompletableFuture<>(),
             new CompletableFuture<>(),
+            new CompletableFuture<>(),
             new CompletableFuture<>());
     taker.tell(new SnapshotTaker.Reserve(number, reservation));
     assertThat(reservation.granted()).succeedsWithin(CEILING);

@@ -1,13 +1,21 @@
 package org.raftactors.internal.actor.machine.host;
 
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.internal.actor.machine.SnapshotSource;
 import org.raftactors.internal.actor.machine.Tenancy;
 import org.raftactors.internal.actor.machine.answering.UnansweredRequests;
 import org.raftactors.internal.actor.machine.starting.Checkpoints;
+import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.snapshot.OfferedView;
 import org.raftactors.internal.commands.snapshot.Reservation;
@@ -16,6 +24,8 @@ import org.raftactors.internal.commands.snapshot.SnapshotTaker;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.util.CopiedView;
 
 /** Makes the views for snapshots, and takes them back. Belongs to the {@link StateMachineHost}. */
 final class HostViews {
@@ -29,10 +39,18 @@ final class HostViews {
   static final SnapshotTaker.Command UNCHECKED =
       new SnapshotTaker.NotTaken(new SnapshotPostponed("it is still replaying its log"));
 
+  /** A disk or a view that hangs must not stop the other partitions for long. */
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+
   private final Tenancy tenancy;
   private final SnapshotSource source;
   private final UnansweredRequests.Progress progress;
+  private final boolean isOnHeap;
+  private final AtomicLong allKeptBytes;
+  private final long mostKeptBytes;
   private @Nullable OfferedView offered;
+  private long offeredBytes;
+  private long keptBytes;
 
   /** The reservation whose view the taker has yet to ask for. */
   private @Nullable Reservation reservation;
@@ -40,10 +58,17 @@ final class HostViews {
   /** The answer for that reservation, once the state has gone on. */
   private SnapshotTaker.@Nullable Command kept;
 
-  HostViews(Tenancy tenancy, SnapshotSource source, UnansweredRequests.Progress progress) {
-    this.tenancy = tenancy;
+  HostViews(
+      RecoveredStateMachine<?, ?, ?> start,
+      SnapshotSource source,
+      UnansweredRequests.Progress progress,
+      ActorSystem<?> system) {
+    this.tenancy = start.tenancy();
     this.source = source;
     this.progress = progress;
+    this.isOnHeap = !start.traits().ownStorage();
+    this.allKeptBytes = start.blueprint().limits(system).keptBytes();
+    this.mostKeptBytes = ProcessEnvironment.of(system).maxHeapBytes() / 8;
   }
 
   /**
@@ -68,8 +93,10 @@ final class HostViews {
     progress.otherCall(true);
     try {
       Checkpoints.renew(tenancy, hosted, position);
-      OfferedView view = new OfferedView(hosted.addTo(tenancy.view(machine)));
+      SnapshotView own = tenancy.view(machine);
+      OfferedView view = new OfferedView(hosted.addTo(own));
       offered = view;
+      offeredBytes = CopiedView.bytesOf(own);
       return new SnapshotTaker.Taken(source.label(position), view);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
@@ -92,29 +119,59 @@ final class HostViews {
 
   void applied(LogPosition position) {
     if (reservation != null && position.index() >= reservation.index().join()) {
-      reservation.reached().complete(true);
+      reservation.reached().complete(isOnHeap);
     }
   }
 
   /** Tells whether an entry would end the state that a reservation wants. */
   boolean mustKeepBefore(LogEntry entry) {
-    return reservation != null && entry.index() == reservation.index().join() + 1 && kept == null;
+    return reservation != null
+        && entry.index() == reservation.index().join() + 1
+        && kept == null
+        && !reservation.released().isDone();
+  }
+
+  /**
+   * Pauses the host instead, if the heap has no room for a view before its turn. Returns true then.
+   */
+  boolean waitsForTurn(HostTasks tasks, Runnable next) {
+    Reservation own = Objects.requireNonNull(reservation);
+    var over = CompletableFuture.anyOf(own.turn(), own.released());
+    if (!isOnHeap || over.isDone() || allKeptBytes.get() < mostKeptBytes) {
+      return false;
+    }
+    Cancellable limit = tasks.after(LONGEST_WAIT, () -> own.turn().complete(true));
+    tasks.pauseFor(
+        over,
+        any -> {
+          limit.cancel();
+          next.run();
+        });
+    return true;
   }
 
   void keep(SnapshotTaker.Command answer) {
     kept = answer;
+    noteKept(answer instanceof SnapshotTaker.Taken ? offeredBytes : 0);
+  }
+
+  private void noteKept(long bytes) {
+    allKeptBytes.addAndGet(bytes - keptBytes);
+    keptBytes = bytes;
   }
 
   /** Ends any reservation, and returns the answer that was kept for it, or else a fresh answer. */
   SnapshotTaker.Command next(Supplier<SnapshotTaker.Command> fresh) {
     SnapshotTaker.Command answer = kept == null ? fresh.get() : kept;
     kept = null;
+    noteKept(0);
     reservation = null;
     return answer;
   }
 
   /** Closes a view that still waits to be written. */
   void withdraw() {
+    noteKept(0);
     if (offered != null) {
       offered.withdraw();
     }

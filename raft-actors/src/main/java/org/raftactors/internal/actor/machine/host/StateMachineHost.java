@@ -198,7 +198,7 @@ public final class StateMachineHost<C, Q, R> {
     this.hosted = new ExactlyOnceApplier<>(start, calls, answers, progress, actor.getSystem());
     this.digests = new DigestReports(start, shell);
     this.checkpoints = new Checkpoints(start);
-    this.views = new HostViews(tenancy, source, progress);
+    this.views = new HostViews(start, source, progress, actor.getSystem());
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reads =
         new HostReads(
@@ -388,7 +388,9 @@ public final class StateMachineHost<C, Q, R> {
         if (produced.isFull()) {
           endBatch(machine, batch, count);
         }
-        keepViewBefore(machine, batch, count);
+        if (waitsForViewBefore(machine, batch, count)) {
+          return;
+        }
         LogEntry entry = entries.get(count);
         Object waiter = batch.waiters()[count];
         Applied<R> result = apply(machine, context.at(entry), entry, waiter);
@@ -469,7 +471,9 @@ public final class StateMachineHost<C, Q, R> {
   private void reshape(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     LogEntry entry = batch.entries().get(0);
     Attachment attachment = Attachment.of(entry);
-    keepViewBefore(machine, batch, 0);
+    if (waitsForViewBefore(machine, batch, 0)) {
+      return;
+    }
     duties.stop();
     if (attachment == null || attachment instanceof Attachment.Seal) {
       pass(entry);
@@ -656,12 +660,19 @@ public final class StateMachineHost<C, Q, R> {
         : views.take(machine, hosted.state(), position, anyway);
   }
 
-  /** Takes the view that a reservation wants before the entry at a place of a batch, if any. */
-  private void keepViewBefore(StateMachine<C, Q, R> machine, ApplyBatch batch, int place) {
+  /**
+   * Takes the view that a reservation wants before the entry at a place of a batch, if any. Returns
+   * true if that view has to wait, and the rest of the batch follows later.
+   */
+  private boolean waitsForViewBefore(StateMachine<C, Q, R> machine, ApplyBatch batch, int place) {
     if (views.mustKeepBefore(batch.entries().get(place))) {
       endBatch(machine, batch, place);
+      if (views.waitsForTurn(tasks, () -> tasks.next(new HostMessage.Apply(rest(batch, place))))) {
+        return true;
+      }
       views.keep(view(false));
     }
+    return false;
   }
 
   private void onStop() {

@@ -114,7 +114,12 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
                 replica.actor(),
                 replyTo ->
                     new Reservation(
-                        replyTo, it.granted, it.index, new CompletableFuture<>(), it.released),
+                        replyTo,
+                        it.granted,
+                        it.index,
+                        new CompletableFuture<>(),
+                        new CompletableFuture<>(),
+                        it.released),
                 TimerLimit.cut(UNLIMITED),
                 system)
             .toCompletableFuture();
