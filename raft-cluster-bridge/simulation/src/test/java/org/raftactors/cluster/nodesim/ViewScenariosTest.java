@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.cluster.nodesim.ViewCluster.BY_NUMBER;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,14 +193,8 @@ class ViewScenariosTest {
   @Test
   void restoredView_rejectsSearches_untilItIsRebuilt() throws IOException {
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
-      cluster.fill(4);
-      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo(FOUR);
-      byte[] backup = cluster.backup();
-      cluster.node(1).retire();
-      Machine fresh = cluster.site.addMachine();
-      fresh.settings().put("raft-actors.node.initial-nodes", List.of(fresh.rosterEntry()));
-      Restoring.atOnce(fresh, backup);
-      cluster.start().write("k1 erase");
+      Machine fresh = restoreFourKeys(cluster);
+      cluster.write("k1 erase");
 
       assertThat(cluster.outcome(fresh, BY_NUMBER)).isEqualTo("view-building");
       assertThat(cluster.summary("numbers").state()).isEqualTo("building");
@@ -208,6 +204,18 @@ class ViewScenariosTest {
       assertThat(cluster.firstAnswer(fresh, BY_NUMBER)).isEqualTo("k0 k2 k3");
       assertThat(textOf(cluster.answer(stale))).isIn("k0 k2 k3", "view-building");
     }
+  }
+
+  private static Machine restoreFourKeys(ViewCluster cluster) throws IOException {
+    cluster.fill(4);
+    assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo(FOUR);
+    byte[] backup = cluster.backup();
+    cluster.node(1).retire();
+    Machine fresh = cluster.site.addMachine();
+    fresh.settings().put("raft-actors.node.initial-nodes", List.of(fresh.rosterEntry()));
+    Restoring.atOnce(fresh, backup);
+    cluster.start();
+    return fresh;
   }
 
   @Test
@@ -342,6 +350,38 @@ class ViewScenariosTest {
       assertThat(purge(cluster)).isEmpty();
 
       assertThat(cluster.summary("numbers").rows()).isZero();
+    }
+  }
+
+  @Test
+  void purge_emptiesAView_beforeARestoredClusterIsResumed() throws IOException {
+    try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
+      Machine fresh = restoreFourKeys(cluster);
+      cluster.write("k1 erase");
+
+      assertThat(purge(cluster)).isEmpty();
+
+      assertThat(cluster.summary("numbers").rows()).isZero();
+      cluster.ask(fresh, node -> node.cluster().resume());
+      assertThat(cluster.firstAnswer(fresh, BY_NUMBER)).isEqualTo("k0 k2 k3");
+    }
+  }
+
+  /** These rows and deletions are near the bounds of one command. */
+  @Test
+  void view_followsLargeRowsAndLargeDeletions() {
+    try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
+      String numbers = IntStream.range(0, 200).mapToObj(i -> " " + i).collect(joining());
+      for (int i = 0; i < 8; i++) {
+        cluster.write("k0 put r/%s %s 1".formatted(i, "v".repeat(400_000)));
+        cluster.write("k0 put r/%s%s v%s".formatted(i, "n".repeat(1_500), numbers));
+      }
+      cluster.write("k1 put r/0 v 0");
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).startsWith("k0");
+
+      cluster.write("k0 erase");
+
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo("k1");
     }
   }
 

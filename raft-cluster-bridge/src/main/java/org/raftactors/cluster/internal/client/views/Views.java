@@ -204,27 +204,33 @@ public final class Views {
 
   /**
    * Blocks until no view has a row that was deleted before this call. A view that does not catch up
-   * is emptied, and is built again if some node has it.
+   * is emptied, and is built again if some node has it. In a held cluster, no view can catch up.
    *
    * @return the obstacle, or an empty text
    */
   public String catchUpOrClear() {
     for (String name : process.join(storedNames())) {
-      if (!(process.join(frontier.take(DEADLINE))
-          instanceof ReadResult.Answered<List<Token>>(var tokens, _))) {
-        return "a partition does not say how far its log is, or the cluster is held";
+      if (!frontier.isHeld()) {
+        if (!(process.join(frontier.take(DEADLINE))
+            instanceof ReadResult.Answered<List<Token>>(var tokens, _))) {
+          return "a partition does not say how far its log is";
+        } else if (catchesUp(name, tokens)) {
+          continue;
+        }
       }
-      Predicate<Status> isClean =
-          status ->
-              status.content().offset().isEmpty()
-                  || (reachOf(status).covers(tokens) && !status.content().partial());
-      Predicate<Answer> isDecided = it -> isClean.test(it.status()) || it.status().isHalted();
-      var end = process.join(table.readWhen(new StatusOf(name), isDecided, CATCHING_UP));
-      if (!(end instanceof ReadResult.Answered<Answer> it && isClean.test(it.result().status()))) {
-        process.join(change(new Reset(name)));
-      }
+      process.join(change(new Reset(name)));
     }
     return "";
+  }
+
+  private boolean catchesUp(String name, List<Token> tokens) {
+    Predicate<Status> isClean =
+        status ->
+            status.content().offset().isEmpty()
+                || (reachOf(status).covers(tokens) && !status.content().partial());
+    Predicate<Answer> isDecided = it -> isClean.test(it.status()) || it.status().isHalted();
+    var end = process.join(table.readWhen(new StatusOf(name), isDecided, CATCHING_UP));
+    return end instanceof ReadResult.Answered<Answer> it && isClean.test(it.result().status());
   }
 
   ViewCheck checkOf(RaftView<?> view) {
