@@ -24,6 +24,7 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.work.Outbox;
@@ -47,6 +48,7 @@ class OutboxAuditTest {
   private TestCluster cluster;
   private RaftClient<Command, Query, Result> client;
   private int requests;
+  private Ticket ticket;
 
   @AfterEach
   void stop() {
@@ -99,6 +101,9 @@ class OutboxAuditTest {
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
     restoreAnUnevenBackup(scratch);
     assertThat(cluster.await(client.proposeOnce(new Send(A, B, 5), RequestId.of("held", ""))))
+        .isInstanceOfSatisfying(
+            Rejection.class, it -> assertThat(it.cause()).isEqualTo(RejectCause.MESSAGES_DIFFER));
+    assertThat(cluster.await(client.commit(ticket)))
         .isInstanceOfSatisfying(
             Rejection.class, it -> assertThat(it.cause()).isEqualTo(RejectCause.MESSAGES_DIFFER));
     runWithoutId(new Send(A, B, 5)); // It has the number 1 again.
@@ -165,6 +170,8 @@ class OutboxAuditTest {
 
     List.of(A, A2, B, B2).forEach(account -> run(new Open(account, 100)));
     run(new Send(A2, B2, 1)); // It waits in the backup, although it has arrived there.
+    ticket =
+        cluster.await(client.prepare(A, new Send(A, B, 9), Duration.ofMinutes(9))).resultOrThrow();
     Path backup =
         KeyMessagesTest.unevenBackup(
             cluster,

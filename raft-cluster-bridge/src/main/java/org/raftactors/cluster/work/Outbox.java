@@ -104,7 +104,8 @@ import org.raftactors.internal.support.codec.bounded.ValueTooLargeException;
  * target ignores a number that does not fit, so the pair stalls with its transfers open. Once the
  * relay runs, the node audits the pairs of an outbox and reports them, and you repair them with
  * {@code raft-admin}, as the manual describes for pairs on disk. Until then, both keys of such a
- * pair reject all requests with an id or a session. A plain {@code propose} still reaches them.
+ * pair reject all requests with an id, a session or a ticket. A plain {@code propose} still reaches
+ * them.
  *
  * <p>{@code redeliver} deletes the waiting messages that the target had already applied, and {@code
  * drop-message} deletes the next message. Neither calls the settler, so correct the money in flight

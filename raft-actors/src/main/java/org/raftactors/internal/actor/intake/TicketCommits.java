@@ -5,7 +5,6 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
-import org.raftactors.RejectReason;
 import org.raftactors.internal.actor.machine.ShellMessage;
 import org.raftactors.internal.actor.machine.answering.CoreAnswers;
 import org.raftactors.internal.actor.machine.answering.ExactlyOnceRequest;
@@ -57,16 +56,30 @@ final class TicketCommits {
     if (request == null) {
       return;
     }
-    if (check.readsDeferred(completed.decision().body(), "refuses the commit of a ticket")) {
-      Payload entry = Payload.of(completed.decision().encode());
+    ExactlyOnceEntry.Decide decision = completed.decision();
+    if (!check.readsDeferred(decision.body(), "refuses the commit of a ticket")) {
+      refuse(request, RejectCause.COMMAND_UNREADABLE);
+    } else if (isHeld(decision)) {
+      refuse(request, RejectCause.MESSAGES_DIFFER);
+    } else {
+      Payload entry = Payload.of(decision.encode());
       long generation = request.batch().generation(); // the ticket may have moved meanwhile
       core.propose(new Proposal(entry, request, EntryKind.HOSTED, generation), now);
-    } else {
-      monitor.rejected(RejectReason.TOO_LARGE, 1);
-      ProposalAnswers refusal = new ProposalAnswers();
-      refusal.tell(request, CoreAnswers.forGood(RejectCause.COMMAND_UNREADABLE));
-      refusal.flush();
     }
+  }
+
+  /** A decided ticket still tells its outcome. A recording leader looks at the key later. */
+  private boolean isHeld(ExactlyOnceEntry.Decide decision) {
+    return !core.proposals().areEvaluated()
+        && !decision.body().isEmpty()
+        && check.hold().rejects(null, decision.position());
+  }
+
+  private void refuse(ExactlyOnceRequest request, RejectCause cause) {
+    monitor.rejected(cause.reason(), 1);
+    ProposalAnswers refusal = new ProposalAnswers();
+    refusal.tell(request, CoreAnswers.forGood(cause));
+    refusal.flush();
   }
 
   boolean areWaiting() {
