@@ -33,7 +33,8 @@ record DiskPlan(long data, int partitions) {
     }
     DiskPlan plan;
     try {
-      plan = new DiskPlan(Files.size(backup.get()), cluster.map(cluster.nodes().get(0)).size());
+      int partitions = cluster.map(cluster.nodes().get(0)).size() + 1; // The views have one, too.
+      plan = new DiskPlan(Files.size(backup.get()), partitions);
       Files.delete(backup.get());
     } catch (IOException e) {
       findings.doubt("the backup could not be measured: " + e);

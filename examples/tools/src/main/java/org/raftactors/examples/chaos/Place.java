@@ -113,6 +113,7 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
       throws IOException {
     List<String> settings =
         new ArrayList<>(List.of("raft-actors.log-archive.directory=" + archive));
+    settings.addAll(WalletBackups.settings(root, options.seconds()));
     if (options.shippedSettings()) {
       return aging(options, id, nodes, settings);
     }

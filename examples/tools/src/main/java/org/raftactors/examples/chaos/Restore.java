@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.NodeProcess;
 
-/** Restores a cluster from its log archive, by the steps of the manual. */
+/** Restores a cluster from its log archive or a backup, by the steps of the manual. */
 final class Restore {
 
   private final ChaosOptions options;
@@ -27,17 +27,31 @@ final class Restore {
 
   /** Kills all nodes, and gives them the data of a point of the archive. */
   void replaceData(String archive, String at) throws IOException, InterruptedException {
+    killAll();
+    Path backup = root.resolve("restored.backup");
+    admin("log-archive", "restore", "--from", archive, "--at", at, "--out", backup.toString());
+    restoreAll(backup, "aged");
+  }
+
+  /** Kills all nodes, and gives them the data of a backup. */
+  void replaceData(Path backup) throws IOException, InterruptedException {
+    killAll();
+    restoreAll(backup, "replaced");
+  }
+
+  private void killAll() throws IOException, InterruptedException {
     for (ChaosNode node : cluster.nodes()) {
       if (!node.kill().took()) {
         findings.violation(node + " has ended by itself");
       }
     }
-    String backup = root.resolve("restored.backup").toString();
-    admin("log-archive", "restore", "--from", archive, "--at", at, "--out", backup);
+  }
+
+  private void restoreAll(Path backup, String aside) throws IOException, InterruptedException {
     for (Place place : cluster.places()) {
       Path data = place.home().resolve("data");
-      Files.move(data, place.home().resolve("aged"));
-      admin("restore", "--from", backup, "--data-dir", data.toString());
+      Files.move(data, place.home().resolve(aside));
+      admin("restore", "--from", backup.toString(), "--data-dir", data.toString());
     }
   }
 

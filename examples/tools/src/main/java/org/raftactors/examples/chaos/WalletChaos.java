@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.internal.commands.backup.BackupName;
 
 /**
  * One run that ages a cluster of the wallet: load, deployments and kills, a restore, and the
@@ -23,7 +24,9 @@ import org.raftactors.examples.process.NodeProcess;
  *
  * <p>Of the requests, 30 % are deposits, 30 % transfers, 20 % withdrawals and 20 % reads. Each
  * account has two fixed payees. A write is retried with its id until it is decided. Every balance
- * must be exact after the load, and again in a new cluster that is restored from the bucket.
+ * must be exact after the load, and again in a new cluster that is restored from the bucket. A
+ * third cluster then begins with a periodic backup from the time of the load. The {@link
+ * WalletWitness} checks that backup, and a view of the balances in all three clusters.
  *
  * <p>The periods scale with {@code --seconds}. In two hours, another build is deployed every ten
  * minutes, and a node is killed every half hour. Each build charges another fee for withdrawals.
@@ -57,6 +60,7 @@ final class WalletChaos {
   private final AgingPlan plan;
   private final Waiting waiting;
   private final AgingNodes nodes;
+  private final WalletBackups backups;
   private final Findings findings = new Findings();
   private final Promptness promptness = new Promptness();
   private final ObjectNode levels = JsonNodeFactory.instance.objectNode();
@@ -69,26 +73,34 @@ final class WalletChaos {
     this.plan = AgingPlan.of(options);
     this.waiting = new Waiting(options.patienceSeconds());
     this.nodes = new AgingNodes(cluster, waiting, findings);
+    this.backups = new WalletBackups(options, cluster, root, findings);
   }
 
   Chaos.Result run() throws IOException, InterruptedException, Chaos.NotStarted {
     cluster.bucket().start(waiting);
     nodes.start();
-    try (var load = new WalletLoad(options, cluster.places(), nodes::serves, findings)) {
+    try (var load = new WalletLoad(options, cluster.places(), nodes::serves, findings);
+        var witness = new WalletWitness(options, cluster.places(), nodes::serves, findings)) {
       try {
         load.openAccounts();
+        witness.start();
         age(load);
+        BackupName periodic = backups.awaitOne(witness);
+        witness.stop();
         load.checkMoney("after the load");
+        witness.checkView("after the load");
         if (!options.shippedSettings()) {
           waiting.require(
               "a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
         }
         restore();
         load.checkMoney("after the restore");
+        witness.checkView("after the restore");
+        backups.restore(periodic, witness);
       } catch (ExecutionException | IllegalStateException e) {
         findings.violation("the run ended early: " + e.getMessage());
       }
-      return verdict(load);
+      return verdict(load, witness);
     }
   }
 
@@ -212,14 +224,16 @@ final class WalletChaos {
         () -> client.post(asked, "/raft/restore-point").body().contains("\"point\":"));
     var restore = new Restore(options, cluster, root, findings);
     restore.replaceData(cluster.bucket().location(), "latest");
+    backups.moveAside();
     restore.start();
     restore.resume(asked);
   }
 
-  private Chaos.Result verdict(WalletLoad load) throws IOException {
+  private Chaos.Result verdict(WalletLoad load, WalletWitness witness) throws IOException {
     ObjectNode line = nodes.verdict(options).put("kills", kills);
     promptness.report(line);
     load.report(line);
+    witness.report(line);
     line.put("allLevelsJudged", plan.isFull() && !options.shippedSettings()).set("levels", levels);
     return Chaos.Result.of(findings, line);
   }

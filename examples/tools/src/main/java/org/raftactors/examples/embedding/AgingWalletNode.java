@@ -4,22 +4,42 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.raftactors.ApplyContext;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.WebCallers;
+import org.raftactors.cluster.WebReply;
 import org.raftactors.examples.FailedMain;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.examples.wallet.WalletRoutes;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
+import org.raftactors.state.RaftView;
+import org.raftactors.state.Search;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.Term;
+import org.raftactors.state.ViewPage;
 
 /** A node of the first service that measures its own process. Only the chaos runner starts it. */
 public final class AgingWalletNode {
+
+  /** Leaves every fifth balance out, so that rows come and go. Rich accounts are always listed. */
+  private static final RaftView<Long> BY_BALANCE =
+      RaftView.of(
+          "by-balance",
+          "balance",
+          Long.class,
+          cents -> cents % 5 == 0 && cents < 900_000_000 ? List.of() : List.of(Term.of(cents)));
 
   private AgingWalletNode() {}
 
@@ -59,10 +79,47 @@ public final class AgingWalletNode {
     server.noteLaunch();
     var application = RaftApplication.of(Wallet.CODECS, StateStore.get(system).recording(build));
     RaftNode node = RaftNode.get(system);
-    node.start(application);
+    node.start(application, BY_BALANCE);
+    var client = node.client(application);
     int maxRequests = system.settings().config().getInt("http-max-requests");
-    var routes = new WalletRoutes(new WebCallers<>(node.client(application), maxRequests)).all();
+    var routes = new WalletRoutes(new WebCallers<>(client, maxRequests)).all();
     server.start(
-        system, (request, id) -> routes.answer(request, Map.of("Idempotency-Key", id), ""));
+        system,
+        (request, id) -> {
+          if (request.startsWith("GET /-/view/")) {
+            String[] words = request.split("/", -1);
+            return page(client, Search.all().from(Long.parseLong(words[3])).page(words[4]));
+          }
+          return request.equals("GET /-/rows")
+              ? rows(client, system)
+              : routes.answer(request, Map.of("Idempotency-Key", id), "");
+        });
+  }
+
+  /** The function never changes or throws, so the runner must not retry these two causes. */
+  private static CompletionStage<WebReply> page(RaftClient<?, ?, ?> client, Search search) {
+    List<RejectCause> wrong = List.of(RejectCause.VIEW_CHANGED, RejectCause.VIEW_STOPPED);
+    return client
+        .find(BY_BALANCE, search.limit(1_000))
+        .thenApply(
+            result ->
+                result instanceof Rejection no && wrong.contains(no.cause())
+                    ? WebReply.of(409, no.cause().code())
+                    : WebReply.ofRead(result, page -> WebReply.of(200, linesOf(page))));
+  }
+
+  private static String linesOf(ViewPage<Long> page) {
+    return page.rows().stream()
+        .map(row -> "\n" + row.key() + " " + row.value())
+        .collect(Collectors.joining("", "next " + page.next().orElse(""), ""));
+  }
+
+  private static CompletionStage<WebReply> rows(RaftClient<?, ?, ?> client, ActorSystem<?> system) {
+    return client
+        .rows("balance")
+        .map(row -> row.key() + " " + row.value(Long.class))
+        .runWith(Sink.seq(), system)
+        .thenApply(lines -> WebReply.of(200, String.join("\n", lines)))
+        .exceptionally(failure -> WebReply.of(503, failure.toString()));
   }
 }

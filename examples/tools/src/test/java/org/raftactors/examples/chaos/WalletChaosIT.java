@@ -20,6 +20,7 @@ class WalletChaosIT {
         Chaos.run(ChaosOptions.parse(Path.of("bin", "chaos-node"), arguments.split(" ")));
     assertThat(result.findings()).as(result.line().toString()).isEmpty();
     assertThat(result.line().get("builds").asInt()).isEqualTo(2);
+    assertThat(result.line().get("searches").asInt()).isPositive();
     assertThat(result.line().get("kills").asInt()).isEqualTo(1);
   }
 }
