@@ -93,7 +93,7 @@ class ArchivedLedgerIT {
     Instant killed = loseAClusterUnderLoad();
 
     String periods = onArchive(PLAIN, 0, "status");
-    assertThat(periods).containsPattern("from 20.* to 20.*, \\d+ restore points");
+    assertThat(periods).containsPattern("from 20.* to 20.*, \\d+ restore point");
     String old = find("cluster (\\S+)", periods);
     try (StateStore temporary = StateStore.temporary(directory)) {
       var ledger = RaftApplication.of(LedgerMember.CODECS, temporary.recording(new Ledger()));

@@ -39,7 +39,6 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.internal.actor.machine.applying.PathChoice;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.commands.backup.BackupSnapshots;
 import org.raftactors.internal.support.monitoring.Counter;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.state.DiskMachine;
@@ -178,7 +177,7 @@ class ForgottenPairsTest {
             .formatted(Files.createDirectory(scratch.resolve("archive"))));
     String first = SENDERS.get(0);
     String second = SENDERS.get(1);
-    assertThat(BackupSnapshots.isEven(restorePoint(true))).isFalse();
+    assertThat(BackupFile.look(restorePoint(true)).isEven()).isFalse();
     refuseUntilTooOld(first);
     restore(restorePoint(false));
     assertThat(admin(0, "old-messages")).isEqualTo("No message is too old.\n");

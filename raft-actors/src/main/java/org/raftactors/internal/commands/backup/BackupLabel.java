@@ -10,6 +10,14 @@ import java.time.Instant;
  * @param createdAt time at which the backup began
  * @param partitions number of partitions in the cluster
  * @param sizeBytes size of the whole file
+ * @param level the format level of the cluster, or 0 if that was below 5
+ * @param isEven false unless all partitions are known to show one instant
  */
 public record BackupLabel(
-    String id, String clusterId, Instant createdAt, int partitions, long sizeBytes) {}
+    String id,
+    String clusterId,
+    Instant createdAt,
+    int partitions,
+    long sizeBytes,
+    int level,
+    boolean isEven) {}

@@ -54,32 +54,6 @@ public final class BackupSnapshots {
   }
 
   /**
-   * Looks at the beginning of a backup that was verified before.
-   *
-   * @param file the backup
-   * @return the format level of its cluster, or 0 if that level was below 5
-   * @throws IOException if it is damaged or cannot be read
-   */
-  public static int level(Path file) throws IOException {
-    try (BackupWalk walk = BackupWalk.open(file)) {
-      return walk.level();
-    }
-  }
-
-  /**
-   * Looks at the beginning of a backup that was verified before.
-   *
-   * @param file the backup
-   * @return what {@link BackupSelection#isEven} has said of it
-   * @throws IOException if it is damaged or cannot be read
-   */
-  public static boolean isEven(Path file) throws IOException {
-    try (BackupWalk walk = BackupWalk.open(file)) {
-      return walk.isEven();
-    }
-  }
-
-  /**
    * Reads a backup by the rules of {@link BackupFile#read(Path, BackupFile.Visitor)}.
    *
    * @param file the backup

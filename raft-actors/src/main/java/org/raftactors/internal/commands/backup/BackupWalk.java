@@ -184,7 +184,13 @@ final class BackupWalk implements Closeable {
   /** The label of the backup. Its id is empty before the trailer was read. */
   BackupLabel label() {
     return new BackupLabel(
-        id, clusterId, Instant.ofEpochMilli(createdAtMillis), partitions(), size);
+        id,
+        clusterId,
+        Instant.ofEpochMilli(createdAtMillis),
+        partitions(),
+        size,
+        level(),
+        isEven());
   }
 
   /** Goes to the trailer and believes that the rest is as it should be. */

@@ -116,7 +116,8 @@ final class LogArchiveCommand {
       for (LogArchive.Period period : periods) {
         last = period.last();
         output.say(
-            "  from %s to %s, %s restore points".formatted(period.first(), last, period.points()));
+            "  from %s to %s, %s restore point%s"
+                .formatted(period.first(), last, period.points(), period.points() == 1 ? "" : "s"));
       }
       each.getValue().damage().forEach(output::complain);
       // A scratch cluster, or a cluster that has begun empty by mistake, must not hide a lost one.

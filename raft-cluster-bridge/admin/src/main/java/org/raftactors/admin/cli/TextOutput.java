@@ -71,6 +71,13 @@ final class TextOutput {
         contents.label().clusterId(),
         contents.label().createdAt(),
         contents.label().sizeBytes());
+    int level = contents.label().level();
+    out.printf(
+        "  format level %s, %s%n",
+        level == 0 ? "below 5" : level,
+        contents.label().isEven()
+            ? "all partitions at one instant"
+            : "uneven, so it may hold a credit without its debit");
     Map<PartitionId, String> holds = new HashMap<>();
     contents.layout().stream()
         .flatMap(layout -> layout.members().stream())
@@ -93,7 +100,9 @@ final class TextOutput {
         .put("clusterId", label.clusterId())
         .put("createdAt", label.createdAt().toString())
         .put("partitions", label.partitions())
-        .put("sizeBytes", label.sizeBytes());
+        .put("sizeBytes", label.sizeBytes())
+        .put("level", label.level())
+        .put("even", label.isEven());
   }
 
   /** Prints what {@code /raft/partitions} of a node has answered. */

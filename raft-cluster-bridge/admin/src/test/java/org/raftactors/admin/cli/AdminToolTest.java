@@ -157,7 +157,7 @@ class AdminToolTest {
     assertThat(admin("backup", "--out", file)).as(err()).isZero();
     assertThat(out()).contains("of cluster the-cluster");
     assertThat(admin("verify", file)).isZero();
-    assertThat(out()).contains("whole and undamaged");
+    assertThat(out()).contains("whole and undamaged", "format level below 5, uneven");
 
     fake.nextBackup = new Source(List.of()).stream(1);
     assertThat(admin("backup", "--out", file)).isEqualTo(1);

@@ -30,7 +30,6 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.commands.backup.BackupSnapshots;
 import org.raftactors.internal.support.format.FormatLevel;
 
 /** A backup shows one instant, whatever happens while it is taken and read. */
@@ -113,7 +112,7 @@ class BackupCutTest {
   private static Set<Integer> writesIn(Path file) throws IOException {
     Map<String, String> values = new TreeMap<>();
     BackupFile.read(file, (header, state) -> values.putAll(Ledger.read(state)));
-    assertThat(BackupSnapshots.isEven(file)).isTrue();
+    assertThat(BackupFile.look(file).isEven()).isTrue();
     assertThat(values).containsOnlyKeys(ApplicationCluster.KEYS);
     return values.values().stream()
         .map(value -> value.strip().split(" ", -1).length)
@@ -254,9 +253,9 @@ class BackupCutTest {
 
     Path file = before.finish();
     assertThat(writesIn(file)).containsExactly(1);
-    assertThat(BackupSnapshots.level(file)).isEqualTo(FormatLevel.BASE);
+    assertThat(BackupFile.look(file).level()).isEqualTo(FormatLevel.BASE);
     Path overtaken = new Reading(first.process(), unread).finish();
     assertThatThrownBy(() -> BackupFile.verify(overtaken)).hasMessageContaining("level has risen");
-    assertThat(BackupSnapshots.level(new Reading(first).finish())).isEqualTo(FormatLevel.NEWEST);
+    assertThat(BackupFile.look(new Reading(first).finish()).level()).isEqualTo(FormatLevel.NEWEST);
   }
 }

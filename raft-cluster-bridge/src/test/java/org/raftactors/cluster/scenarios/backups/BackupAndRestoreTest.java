@@ -45,7 +45,8 @@ class BackupAndRestoreTest {
   @TempDir static Path source;
   private static Path backup = Path.of("");
   private static BackupContents contents =
-      new BackupContents(new BackupLabel("", "", Instant.EPOCH, 0, 0), List.of(), Optional.empty());
+      new BackupContents(
+          new BackupLabel("", "", Instant.EPOCH, 0, 0, 0, true), List.of(), Optional.empty());
   private static String clusterId = "";
 
   @TempDir Path directory;

@@ -241,7 +241,7 @@ final class Restores {
   private Backup judge(ClusterHistory history, StoredTable point, byte[] bytes) throws IOException {
     world.count("archive: point restored");
     Backup backup =
-        new Backup(bytes, new TreeMap<>(), new Books(), BackupSnapshots.isEven(fileOf(bytes)));
+        new Backup(bytes, new TreeMap<>(), new Books(), BackupFile.look(fileOf(bytes)).isEven());
     BackupFile.read(
         fileOf(bytes),
         (header, state) -> {

@@ -22,7 +22,6 @@ import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.internal.commands.backup.BackupFile;
-import org.raftactors.internal.commands.backup.BackupSnapshots;
 import org.raftactors.internal.support.format.FormatLevel;
 
 /**
@@ -138,7 +137,7 @@ final class Backups {
             add(backup, Ledger.read(new ByteArrayInputStream(all)), values);
             books.add(all);
           });
-      isEven = BackupSnapshots.isEven(file);
+      isEven = BackupFile.look(file).isEven();
     } catch (IOException e) {
       if (!String.valueOf(e.getMessage()).contains("it was given up")) {
         calls.world.fail("durability", backup + " is damaged: " + e);

@@ -138,7 +138,7 @@ public final class NodeRestoration implements Restoration {
                 BackupSnapshots.layout(area.file())
                     .map(BackupLayout::initialPartitions)
                     .orElse(label.partitions()));
-        even = BackupSnapshots.isEven(area.file());
+        even = BackupFile.look(area.file()).isEven();
         found = Optional.of(requireKind(settings.clusterKind(), label, area));
       } else if (area.isUnfinished()) {
         throw new NodeStartException(
@@ -265,7 +265,7 @@ public final class NodeRestoration implements Restoration {
   private Map<Long, RestoredAt> write(NodeRecord cluster) throws IOException {
     Optional<BackupLayout> layout = BackupSnapshots.layout(area.file());
     List<PartitionId> marked = BackupSnapshots.ofApplications(area.file());
-    int level = BackupSnapshots.level(area.file());
+    int level = BackupFile.look(area.file()).level();
     ClusterMap map =
         layout
             .map(each -> RestoredMap.of(cluster, each, marked, level))
