@@ -1,7 +1,6 @@
 package org.raftactors.state.internal.rows;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -9,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.internal.core.step.StepBound;
 
 /**
  * The changes of one or more batches, which wait on the heap until they are written. A changed row
@@ -37,22 +35,10 @@ final class Overlay {
   /** What a change takes on the heap in addition to its address and value. */
   private static final int OVERHEAD = 144;
 
-  /** Fewer rows are searched quickly, and would not justify the 4 KiB of a filter. */
-  static final StepBound ROWS_THAT_GET_A_FILTER =
-      new StepBound("changed rows that get a filter", 256, 1);
-
-  private static final int FILTER_HASH_BITS = 15;
-
-  private final NavigableMap<byte[], Change> rows = new TreeMap<>(Layout::compare);
+  private ChangedRows rows = new ChangedRows();
 
   /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
   private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Layout::compare);
-
-  /**
-   * A Bloom filter of the changed rows, with one bit for each key and section. Most reads are of
-   * unchanged rows, and it saves their search.
-   */
-  private @Nullable BitSet filter;
 
   private List<Runnable> undo = new ArrayList<>();
   private @Nullable EmptyRanges emptied;
@@ -76,11 +62,6 @@ final class Overlay {
   void begin(boolean beginsEntry) {
     if (beginsEntry) {
       undo.clear();
-      // Within an entry, undoing could bring back a change that a new filter has not seen.
-      if (filter == null && rows.size() >= ROWS_THAT_GET_A_FILTER.get()) {
-        filter = new BitSet(1 << FILTER_HASH_BITS);
-        rows.keySet().forEach(this::addToFilter);
-      }
     }
     command++;
     hash = 0;
@@ -136,7 +117,7 @@ final class Overlay {
     Change change = new Change(value, command, WriteHash.ofPut(address, value), isNew);
     Change earlier = change(address, change);
     if (isNew && earlier != null && !earlier.isNew()) {
-      rows.put(address, change.asNotNew()); // The earlier deletion may hide a stored row.
+      rows.set(address, change.asNotNew()); // The earlier deletion may hide a stored row.
     }
     if (emptied != null) {
       emptied.written(List.of(address));
@@ -148,7 +129,7 @@ final class Overlay {
     long ofDeletion = WriteHash.ofDeletion(address);
     Change earlier = change(address, new Change(null, command, ofDeletion, false));
     if (earlier != null && earlier.isNew()) {
-      rows.put(address, new Change(null, command, ofDeletion, true));
+      rows.set(address, new Change(null, command, ofDeletion, true));
     }
   }
 
@@ -158,7 +139,7 @@ final class Overlay {
     bytes += OVERHEAD + (long) Write.MOST_SINGLE_DELETIONS.get() * start.length;
     hash += WriteHash.ofRange(start, end);
     report(start);
-    for (byte[] address : List.copyOf(rows.subMap(start, end).keySet())) {
+    for (byte[] address : rows.within(start, end)) {
       change(address, null);
     }
     Map.Entry<byte[], byte[]> lower = ranges.floorEntry(start);
@@ -166,12 +147,12 @@ final class Overlay {
         lower == null || Layout.isBefore(lower.getValue(), start) ? start : lower.getKey();
     byte[] to = end;
     for (byte[] joined : List.copyOf(ranges.subMap(from, true, end, true).keySet())) {
-      byte[] joinedEnd = replace(ranges, joined, null);
+      byte[] joinedEnd = replaceRange(joined, null);
       if (joinedEnd != null && Layout.isBefore(to, joinedEnd)) {
         to = joinedEnd;
       }
     }
-    replace(ranges, from, to);
+    replaceRange(from, to);
   }
 
   /** Deletes all rows of a section. Its extents differ between replicas, and are not hashed. */
@@ -185,9 +166,9 @@ final class Overlay {
 
   /** Returns the change that was replaced. */
   private @Nullable Change change(byte[] address, @Nullable Change change) {
-    addToFilter(address);
     report(address);
-    Change earlier = replace(rows, address, change);
+    Change earlier = rows.set(address, change);
+    undo.add(() -> rows.set(address, earlier));
     if (earlier != null && earlier.command() == command) {
       hash -= earlier.hash();
     }
@@ -197,18 +178,18 @@ final class Overlay {
     return earlier;
   }
 
-  private <V> @Nullable V replace(Map<byte[], V> map, byte[] address, @Nullable V value) {
-    V earlier = set(map, address, value);
-    undo.add(() -> set(map, address, earlier));
+  private byte @Nullable [] replaceRange(byte[] start, byte @Nullable [] end) {
+    byte[] earlier = setRange(start, end);
+    undo.add(() -> setRange(start, earlier));
     return earlier;
   }
 
-  private static <V> @Nullable V set(Map<byte[], V> map, byte[] address, @Nullable V value) {
-    return value == null ? map.remove(address) : map.put(address, value);
+  private byte @Nullable [] setRange(byte[] start, byte @Nullable [] end) {
+    return end == null ? ranges.remove(start) : ranges.put(start, end);
   }
 
   @Nullable Change changeOf(byte[] address) {
-    return filter == null || filter.get(bitOf(address)) ? rows.get(address) : null;
+    return rows.get(address);
   }
 
   /** Tells whether a row has been changed or deleted, also as part of a range. */
@@ -216,23 +197,13 @@ final class Overlay {
     return changeOf(address) != null || deletedAround(address) != null;
   }
 
-  private void addToFilter(byte[] address) {
-    if (filter != null) {
-      filter.set(bitOf(address));
-    }
-  }
-
-  private static int bitOf(byte[] address) {
-    long mixed = (Layout.positionOf(address) ^ Layout.spaceOf(address)) * 0x9e3779b97f4a7c15L;
-    return (int) (mixed >>> (Long.SIZE - FILTER_HASH_BITS));
-  }
-
-  /** Finds the nearest changed row that lies beyond an address, or at it if that is included. */
-  Map.@Nullable Entry<byte[], Change> next(byte[] address, boolean included, boolean descending) {
-    if (descending) {
-      return included ? rows.floorEntry(address) : rows.lowerEntry(address);
-    }
-    return included ? rows.ceilingEntry(address) : rows.higherEntry(address);
+  /**
+   * Finds the nearest changed row that lies beyond an address, or at it if that is included. Beyond
+   * the limit, the row need not be the nearest.
+   */
+  Map.@Nullable Entry<byte[], Change> next(
+      byte[] address, boolean included, byte[] limit, boolean descending) {
+    return rows.isEmpty() ? null : rows.next(address, included, limit, descending);
   }
 
   /** Finds the start and the end of the deleted range that contains an address. */
@@ -251,8 +222,7 @@ final class Overlay {
    */
   Overlay copy() {
     Overlay copy = new Overlay();
-    copy.rows.putAll(rows);
-    copy.rows.replaceAll((address, change) -> change.isNew() ? change.asNotNew() : change);
+    rows.forEach((row, change) -> copy.rows.set(row, change.isNew() ? change.asNotNew() : change));
     copy.ranges.putAll(ranges);
     return copy;
   }
@@ -260,13 +230,12 @@ final class Overlay {
   /** Visits the start and the exclusive end of each changed row and of each deleted range. */
   void forEachSpan(BiConsumer<byte[], byte[]> visitor) {
     ranges.forEach(visitor);
-    rows.keySet().forEach(row -> visitor.accept(row, Layout.after(row)));
+    rows.forEach((row, _) -> visitor.accept(row, Layout.after(row)));
   }
 
   /** Forgets all changes, which the database has taken over. Call it between two commands. */
   void clear() {
-    rows.clear();
-    filter = null;
+    rows = new ChangedRows();
     ranges.clear();
     undo.clear();
     emptied = null;

@@ -120,10 +120,11 @@ final class OverlayReader implements Reader {
     }
 
     private Map.@Nullable Entry<byte[], Overlay.Change> nextChanged() {
+      byte[] limit = descending ? start : end;
       Map.Entry<byte[], Overlay.Change> changed =
           current == null
-              ? overlay.next(descending ? end : start, !descending, descending)
-              : overlay.next(current, false, descending);
+              ? overlay.next(descending ? end : start, !descending, limit, descending)
+              : overlay.next(current, false, limit, descending);
       return changed != null && includes(changed.getKey()) ? changed : null;
     }
 

@@ -2,10 +2,15 @@ package org.raftactors.state.internal.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.raftactors.state.internal.rows.Overlay.Change;
 import org.raftactors.state.internal.storage.Reader;
 
 class OverlayReaderTest {
@@ -39,15 +44,15 @@ class OverlayReaderTest {
   }
 
   @Test
-  void get_findsEveryChange_beforeAndAfterTheFilterIsMade() {
+  void get_findsEveryChange_afterAnUndoneEntry() {
     Overlay overlay = new Overlay();
     Reader reader = new OverlayReader(new TestNode().database, overlay);
-    int count = 2 * Overlay.ROWS_THAT_GET_A_FILTER.get();
+    int count = 512;
     byte[] first = Layout.prefix(1, 0);
     overlay.begin(true);
     overlay.put(first, first);
 
-    // This entry hides the first row, outgrows the bound, and is then undone.
+    // This entry hides the first row, adds many rows, and is then undone.
     overlay.begin(true);
     overlay.deleteRange(first, Layout.after(first));
     for (int position = 1; position < count; position++) {
@@ -64,6 +69,34 @@ class OverlayReaderTest {
       assertThat(reader.get(Layout.prefix(1, position))).isEqualTo(Layout.prefix(1, position));
       assertThat(reader.get(Layout.prefix(1, count + position))).isNull();
     }
+  }
+
+  @Test
+  void changes_areVisitedOnceAndInOrder_whetherTheyWereScannedOrNot() {
+    for (int seed = 0; seed < 200; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      ChangedRows rows = new ChangedRows();
+      NavigableMap<Integer, Change> model = new TreeMap<>();
+      for (int step = 0; step < 300; step++) {
+        int row = random.nextInt(ROWS);
+        Change change = random.nextInt(3) == 0 ? null : new Change(null, step, 0, false);
+        Change earlier = change == null ? model.remove(row) : model.put(row, change);
+        assertThat(rows.set(inASection(row), change)).isSameAs(earlier);
+        if (random.nextInt(30) == 0) {
+          int end = Math.min(ROWS, row + random.nextInt(40));
+          assertThat(rows.within(inASection(row), inASection(end)))
+              .map(address -> (int) (Layout.positionOf(address) >>> 56))
+              .containsExactlyElementsOf(model.subMap(row, end).keySet());
+        }
+      }
+      List<Change> visited = new ArrayList<>();
+      rows.forEach((_, change) -> visited.add(change));
+      assertThat(visited).containsExactlyElementsOf(model.values());
+    }
+  }
+
+  private static byte[] inASection(int row) {
+    return Layout.prefix(Section.numbered(row / 20).orElseThrow().of(1), (long) row << 56);
   }
 
   private static void scan(
