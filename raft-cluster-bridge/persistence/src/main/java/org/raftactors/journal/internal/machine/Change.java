@@ -1,8 +1,11 @@
 package org.raftactors.journal.internal.machine;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event, or a revision of a durable state.
@@ -28,6 +31,20 @@ public record Change(long millis, List<String> tags, ByteString body) {
   /** Gives a digest of the body. It decides how commands are applied, so it must never change. */
   UUID digest() {
     return UUID.nameUUIDFromBytes(body.toArrayUnsafe());
+  }
+
+  /** The client compares each command with its copy, and {@link ByteString} would box each byte. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Change that
+        && millis == that.millis
+        && tags.equals(that.tags)
+        && Arrays.equals(body.toArrayUnsafe(), that.body.toArrayUnsafe());
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(millis, tags, body);
   }
 
   static Out write(Out out, Change change) {
