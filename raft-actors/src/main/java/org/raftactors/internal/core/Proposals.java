@@ -225,19 +225,15 @@ final class Proposals {
 
   /** Runs whenever entries get their time, so also after a void round. */
   private void refuseExpired(long timestamp) {
-    List<Gathered> all = gathered;
-    if (all.stream().allMatch(each -> each.proposal.allows(timestamp))) {
-      return;
-    }
-    gathered = new ArrayList<>();
-    for (Gathered each : all) {
-      if (each.proposal.allows(timestamp)) {
-        gathered.add(each);
-      } else {
-        uncount(each.proposal);
-        reject(each.proposal, Refusal.EXPIRED);
-      }
-    }
+    gathered.removeIf(
+        each -> {
+          boolean isExpired = !each.proposal.allows(timestamp);
+          if (isExpired) {
+            uncount(each.proposal);
+            reject(each.proposal, Refusal.EXPIRED);
+          }
+          return isExpired;
+        });
   }
 
   private void uncount(Proposal proposal) {

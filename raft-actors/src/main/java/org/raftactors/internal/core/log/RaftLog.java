@@ -1,7 +1,5 @@
 package org.raftactors.internal.core.log;
 
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import org.raftactors.internal.core.invariant.Invariant;
 import org.raftactors.internal.core.membership.Configurations;
@@ -282,14 +280,12 @@ public final class RaftLog {
     while (end < to && endOffsets[slot(end + 1)] - start <= maxBytes) {
       end++;
     }
-    if (end == from) {
-      return List.of(ring[slot(from)]);
-    }
+
     LogEntry[] entries = new LogEntry[(int) (end - from + 1)];
     for (int i = 0; i < entries.length; i++) {
       entries[i] = ring[slot(from + i)];
     }
-    return Collections.unmodifiableList(Arrays.asList(entries));
+    return List.of(entries);
   }
 
   /**

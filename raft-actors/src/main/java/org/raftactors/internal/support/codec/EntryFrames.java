@@ -1,7 +1,5 @@
 package org.raftactors.internal.support.codec;
 
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import org.raftactors.internal.core.log.EntryKind;
 import org.raftactors.internal.core.log.LogEntry;
@@ -73,16 +71,14 @@ final class EntryFrames {
     if (previous.index() > Long.MAX_VALUE - count) {
       throw in.malformed("entries behind index " + previous.index());
     }
-    if (count == 1) {
-      return List.of(readOne(in, previous.index() + 1, previous.term()));
-    }
+
     LogEntry[] entries = new LogEntry[count];
     long lastTerm = previous.term();
     for (int i = 0; i < count; i++) {
       entries[i] = readOne(in, previous.index() + 1 + i, lastTerm);
       lastTerm = entries[i].term();
     }
-    return Collections.unmodifiableList(Arrays.asList(entries));
+    return List.of(entries);
   }
 
   private static LogEntry readOne(ByteReader in, long index, long previousTerm) {
