@@ -5,14 +5,17 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.Selector;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,9 @@ public final class Loops {
    * actor system, so the system's settings stand for it. An entry is removed when its loops stop.
    */
   private static final Map<ActorSystem.Settings, Loops> FOR_LINKS = new ConcurrentHashMap<>();
+
+  /** Is set while a thread that is on no loop runs {@link #writeTogether}. */
+  private static final ThreadLocal<@Nullable Set<Runnable>> HELD_WRITES = new ThreadLocal<>();
 
   private final List<Loop> loops = new CopyOnWriteArrayList<>();
   private final CountDownLatch running;
@@ -71,14 +77,37 @@ public final class Loops {
 
   /**
    * Runs a write once at the end of the caller's round, however often the round asks for it. If the
-   * caller is on no loop, the write runs at once.
+   * caller is in no round, the write runs at once.
    *
    * @param write does not block, and is thread-safe
    */
   public static void writeAfterRound(Runnable write) {
     Loop own = Loop.current();
-    if (own == null || !own.offerWrite(write)) {
+    Set<Runnable> held = own == null ? HELD_WRITES.get() : null;
+    if (held != null) {
+      held.add(write);
+    } else if (own == null || !own.offerWrite(write)) {
       write.run();
+    }
+  }
+
+  /**
+   * Makes some work a round of its own on a thread that is on no loop. The messages of several
+   * partitions to one node then share a write, and arrive in time to share a sync.
+   *
+   * @param work must not block, or run code of the application
+   */
+  public static <T> T writeTogether(Supplier<T> work) {
+    if (HELD_WRITES.get() != null) {
+      return work.get();
+    }
+    Set<Runnable> held = new LinkedHashSet<>();
+    HELD_WRITES.set(held);
+    try {
+      return work.get();
+    } finally {
+      HELD_WRITES.set(null);
+      held.forEach(Runnable::run);
     }
   }
 

@@ -151,6 +151,27 @@ class LoopsTest {
   }
 
   @Test
+  void writeTogether_runsEachWriteOnceAtItsEnd_whenTheWorkFails() {
+    List<String> done = new ArrayList<>();
+    Runnable write = () -> done.add("write");
+
+    assertThatThrownBy(
+            () ->
+                Loops.writeTogether(
+                    () -> {
+                      Loops.writeAfterRound(write);
+                      Loops.writeTogether(() -> done.add("inner work"));
+                      Loops.writeAfterRound(write);
+                      done.add("work");
+                      throw new IllegalStateException("planted");
+                    }))
+        .hasMessage("planted");
+    Loops.writeAfterRound(() -> done.add("at once"));
+
+    assertThat(done).containsExactly("inner work", "work", "write", "at once");
+  }
+
+  @Test
   void idleLoop_usesNoProcessorTime_despiteAnInterrupt() throws IOException {
     Loops loops = start(1);
     Socket socket = new Socket(loops, SocketReader.Next.WHEN_READABLE);

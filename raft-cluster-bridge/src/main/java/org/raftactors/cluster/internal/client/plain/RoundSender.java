@@ -5,6 +5,7 @@ import java.util.function.LongConsumer;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.internal.client.routing.ClientEnvironment;
 import org.raftactors.cluster.internal.support.settings.ClientSettings;
+import org.raftactors.internal.support.loop.Loops;
 
 /**
  * Runs a client's {@link Rounds}, guarded by this object's lock. Proposals are passed on under the
@@ -57,7 +58,7 @@ public final class RoundSender {
       return () -> {};
     }
     if (closed || dueAt <= now) {
-      Runnable completions = routing.proposeAll(rounds.take(now));
+      Runnable completions = Loops.writeTogether(() -> routing.proposeAll(rounds.take(now)));
       restUntil = rounds.restUntil();
       return completions;
     }

@@ -44,8 +44,12 @@ public final class Inbox {
 
   public void put(Task task) {
     tasks.add(task);
-    if (size.getAndIncrement() == 0) {
+    if (size.getAndIncrement() > 0) {
+      return;
+    } else if (Loops.isOnLoop()) {
       Loops.writeAfterRound(wake);
+    } else {
+      wake.run();
     }
   }
 
@@ -75,21 +79,36 @@ public final class Inbox {
   }
 
   private void drain() {
-    int batch = Math.min(size.get(), BATCH.get());
-    Runnable[] after = new Runnable[batch];
-    for (int i = 0; i < batch; i++) {
-      after[i] = handled(tasks.remove());
+    int count = Math.min(size.get(), BATCH.get());
+    List<Task> batch = new ArrayList<>(count);
+    while (batch.size() < count) {
+      batch.add(tasks.remove());
     }
-    if (size.addAndGet(-batch) > 0) {
+    List<Runnable> after = handledTogether(batch);
+    if (size.addAndGet(-count) > 0) {
       wake.run();
     }
     List<Task> postponed = new ArrayList<>();
     afterCallbacks.set(postponed);
-    for (Runnable each : after) {
-      callBack(each);
-    }
+    after.forEach(Inbox::callBack);
     afterCallbacks.set(null);
-    postponed.forEach(task -> callBack(handled(task)));
+    handledTogether(postponed).forEach(Inbox::callBack);
+  }
+
+  /** Handles tasks in order, and writes to each link once. */
+  private static List<Runnable> handledTogether(List<Task> batch) {
+    List<Runnable> after = new ArrayList<>(batch.size());
+    if (!batch.isEmpty()) {
+      Runnable unused =
+          handled(
+              () ->
+                  Loops.writeTogether(
+                      () -> {
+                        batch.forEach(task -> after.add(handled(task)));
+                        return () -> {};
+                      }));
+    }
+    return after;
   }
 
   private static void callBack(Runnable callbacks) {
