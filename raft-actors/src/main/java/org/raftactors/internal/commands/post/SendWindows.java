@@ -19,8 +19,10 @@ import org.raftactors.internal.core.step.StepBound;
  * less than it delivers, and a target that does not answer limits nobody.
  *
  * <p>A full window makes all callers wait, because only running a command shows where it sends. If
- * they have waited long for a target that takes few letters, its window <i>refuses</i> instead.
- * Callers then run, and only the commands that send to the full window are rejected.
+ * that has <i>starved</i> the partition for some seconds, the window of a slow target
+ * <i>refuses</i> instead. Callers then run, and only the commands that send to the full window are
+ * rejected. The partition's whole rate decides, because each window is slow if a heavy load is
+ * spread over many targets.
  *
  * <p>Only the letters of callers count. So a backlog that has another cause slows no caller, unless
  * callers add to it.
@@ -53,15 +55,22 @@ public final class SendWindows {
 
   private static final long MOST_PATIENCE = Duration.ofSeconds(2).toNanos();
 
-  /**
-   * A full window refuses once callers have waited so long, and until twice that after a refusal.
-   */
-  private static final long LONGEST_WAIT = Duration.ofSeconds(1).toNanos();
+  /** A partition starves while its callers wait so long, and send few letters. */
+  private static final long LONG_WAIT = Duration.ofMillis(500).toNanos();
 
-  /** It does that only if each letter of the last deliveries took this time, and so in no burst. */
-  private static final long SLOW_LETTER = Duration.ofMillis(300).toNanos();
+  private static final long FEW_LETTERS_A_SECOND = 25;
 
-  private static final int SLOW_DELIVERIES = 3;
+  /** Only a window whose last delivery took this time for each letter can refuse. */
+  private static final long SLOW_LETTER = Duration.ofMillis(20).toNanos();
+
+  /** Rejected clients pause, so the waits of a starving partition can be short for this time. */
+  private static final long LONGEST_PAUSE = Duration.ofSeconds(2).toNanos();
+
+  /** A window on a long way needs this time to grow. */
+  private static final long LONGEST_STARVING = Duration.ofSeconds(4).toNanos();
+
+  /** A slow window goes on refusing for this time after each refusal. */
+  private static final long REFUSING = Duration.ofSeconds(10).toNanos();
 
   /** A window that was not used for so long begins anew. */
   private static final long MEMORY = Duration.ofHours(1).toNanos();
@@ -71,10 +80,17 @@ public final class SendWindows {
   private final Map<KeyRange, Window> windows = new HashMap<>(0);
   private boolean hasRoundFilledOne;
 
+  /** The last time at which the partition did not starve, and the letters of callers since then. */
+  private long servedAt;
+
+  private long admitted;
+  private long waitsLongUntil = Long.MIN_VALUE;
+
   /** The second argument runs whenever a full window gets room. */
   public SendWindows(LongSupplier nanos, Runnable roomMade) {
     this.nanos = nanos;
     this.roomMade = roomMade;
+    this.servedAt = nanos.getAsLong();
   }
 
   /**
@@ -89,11 +105,16 @@ public final class SendWindows {
     }
     long now = nanos.getAsLong();
     windows.values().removeIf(window -> window.backlog == null && now - window.usedAt > MEMORY);
+    waitsLongUntil = now - waitingSince > LONG_WAIT ? now + LONGEST_PAUSE : waitsLongUntil;
+    if (now > waitsLongUntil || admitted * 1e9 > FEW_LETTERS_A_SECOND * (double) (now - servedAt)) {
+      servedAt = now;
+      admitted = 0;
+    }
     boolean isFull = false;
     for (Window window : windows.values()) {
       window.beginRound(now);
-      boolean isOverdue = now - waitingSince > LONGEST_WAIT || now < window.refusesUntil;
-      window.refuses = window.isFull() && window.isSlow() && isOverdue;
+      boolean isOverdue = now - servedAt > LONGEST_STARVING || now < window.refusesUntil;
+      window.refuses = window.isFull() && window.isSlow && !window.isOwn && isOverdue;
       isFull |= window.isFull() && !window.refuses;
     }
     return isFull;
@@ -107,9 +128,10 @@ public final class SendWindows {
   public boolean admits(KeyRange target, boolean isOwn, long weight) {
     Window window = of(target);
     if (window.refuses) {
-      window.refusesUntil = nanos.getAsLong() + 2 * LONGEST_WAIT;
+      window.refusesUntil = nanos.getAsLong() + REFUSING;
       return false;
     }
+    admitted++;
     window.isOwn = isOwn;
     window.added += weight;
     window.room -= weight;
@@ -144,8 +166,7 @@ public final class SendWindows {
 
     private boolean isOwn;
     private boolean isDown;
-
-    private int slowInARow;
+    private boolean isSlow;
 
     /** This holds for a whole round, so that a command may send any number of letters. */
     private boolean refuses;
@@ -165,10 +186,6 @@ public final class SendWindows {
 
     private boolean isFull() {
       return room <= 0 && !isDown;
-    }
-
-    private boolean isSlow() {
-      return slowInARow >= SLOW_DELIVERIES && !isOwn;
     }
 
     private void beginRound(long now) {
@@ -229,7 +246,7 @@ public final class SendWindows {
     void arrived(int letters, long weight, boolean isHeapShort) {
       lastTook = nanos.getAsLong() - usedAt;
       isDown = lastTook > MOST_PATIENCE;
-      slowInARow = lastTook > SLOW_LETTER * letters ? slowInARow + 1 : 0;
+      isSlow = lastTook > SLOW_LETTER * letters;
       if (latency == 0) {
         latency = Math.min(lastTook, GOAL / 2); // The rest may be a wait behind other senders.
       } else if (lastTook < latency) {
@@ -242,7 +259,9 @@ public final class SendWindows {
         lateAlone = 0;
       }
       if (fitting < weight) {
-        size = Math.max(SMALLEST, Math.clamp(fitting, size / 2, size));
+        // A window takes whole letters, so a smaller step might never get to a single one.
+        long fewer = Math.min(fitting, weight - weight / letters);
+        size = Math.max(SMALLEST, Math.clamp(fewer, size / 2, size));
       } else if (isHeapShort && size > ALWAYS_AFFORDED) {
         size /= 2;
       } else {

@@ -18,6 +18,9 @@ class SendWindowsTest {
   private long now;
   private long backlog;
   private long queued;
+  private long waited;
+  private boolean isOwn;
+  private int refusals;
   private int wakeUps;
   private final SendWindows windows = new SendWindows(() -> now, () -> wakeUps++);
   private final SendWindows.Window window = windows.of(TARGET);
@@ -29,8 +32,8 @@ class SendWindowsTest {
   /** Returns the letters that callers may send in a round, or 10,000 without a limit. */
   private int fill() {
     int letters = 0;
-    for (boolean waits = windows.beginRound(now); !waits && letters < 10_000; letters++) {
-      assertThat(windows.admits(TARGET, false, WEIGHT)).isTrue();
+    for (boolean waits = windows.beginRound(now - waited); !waits && letters < 10_000; letters++) {
+      assertThat(windows.admits(TARGET, isOwn, WEIGHT)).isTrue();
       queued += WEIGHT;
       waits = windows.hasRoundFilledOne();
     }
@@ -44,6 +47,9 @@ class SendWindowsTest {
       queued = 0;
       window.delivering(Long.MAX_VALUE);
       letters = Math.min(fill(), (int) Math.max(1, 1_000_000 / microsOfLetter));
+      if (!windows.beginRound(now - waited) && !windows.admits(TARGET, isOwn, WEIGHT)) {
+        refusals++;
+      }
       now += latencyMillis * MILLIS + letters * microsOfLetter * 1_000;
       window.arrived(letters, letters * WEIGHT, false);
     }
@@ -78,13 +84,59 @@ class SendWindowsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000, true", "500000, false"})
-  void callersThatHaveWaitedLong_goOnWaiting_unlessLettersAreSlow(long micros, boolean wait) {
-    deliver(20, 2, micros);
+  @CsvSource({"120, 20", "200, 0", "200, 20", "300, 0"})
+  void window_growsWithoutARefusal_onALongWay(long latencyMillis, int quickDeliveriesBefore) {
+    deliver(quickDeliveriesBefore, 1, 1);
+    waited = 1_500 * MILLIS;
 
-    assertThat(windows.beginRound(now)).isTrue();
-    assertThat(windows.beginRound(now - 1_500 * MILLIS)).isEqualTo(wait);
-    assertThat(windows.admits(TARGET, false, WEIGHT)).isEqualTo(wait);
+    assertThat(deliver(150, latencyMillis, 10)).isGreaterThan(1_000);
+    assertThat(refusals).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 1500, false", "50000, 1500, true", "500000, 1500, true", "500000, 400, false"})
+  void window_refuses_ifCallersWaitLongForSlowLetters(long micros, long wait, boolean refuses) {
+    waited = wait * MILLIS;
+    deliver(60, 2, micros);
+
+    assertThat(refusals > 0).isEqualTo(refuses);
+  }
+
+  @Test
+  void slowWindow_refusesNobody_whileThePartitionSendsMuchElsewhere() {
+    waited = 1_500 * MILLIS;
+    for (int i = 0; i < 60; i++) {
+      deliver(1, 2, 100_000);
+      for (int letters = 0; letters < 20; letters++) {
+        windows.admits(new KeyRange(new KeySpace(1), 0, 1), false, WEIGHT);
+      }
+    }
+
+    assertThat(refusals).isZero();
+  }
+
+  @Test
+  void slowWindow_refusesNobody_withinItsOwnPartition() {
+    isOwn = true;
+    waited = 1_500 * MILLIS;
+    deliver(60, 2, 100_000);
+
+    assertThat(refusals).isZero();
+  }
+
+  @Test
+  void window_goesOnRefusing_untilADeliveryIsQuick() {
+    waited = 1_500 * MILLIS;
+    deliver(60, 2, 100_000);
+    waited = 0;
+    refusals = 0;
+    deliver(60, 2, 100_000);
+    assertThat(refusals).isEqualTo(60);
+
+    deliver(1, 2, 100);
+    refusals = 0;
+    deliver(60, 2, 100);
+    assertThat(refusals).isZero();
   }
 
   @Test

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ApplyContext;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
@@ -257,15 +258,15 @@ class PeakOfTransfersTest {
     }
   }
 
-  @Test
-  void keysThatSendElsewhere_goOn_whileATargetIsSlow() {
-
+  @ParameterizedTest
+  @ValueSource(ints = {25, 100, 500})
+  void keysThatSendElsewhere_goOn_whileATargetIsSlow(int millis) {
     try (Bank bank = new Bank(3)) {
-      bank.ofCredit = key -> key.startsWith("slow") ? Duration.ofMillis(500) : bank.ofDebit;
+      bank.ofCredit = key -> key.startsWith("slow") ? Duration.ofMillis(millis) : bank.ofDebit;
       List<String> others = bank.keys("k", false);
-      Duration time = Duration.ofSeconds(14);
+      Duration time = Duration.ofSeconds(18);
       bank.load(96, time, Duration.ofMillis(30), transfers(others, bank.keys("slow", true)));
-      bank.nodes.pass(8);
+      bank.nodes.pass(12);
 
       bank.isJudged = command -> !command.contains("slow");
       bank.failures.clear();
