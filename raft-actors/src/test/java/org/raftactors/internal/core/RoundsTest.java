@@ -139,6 +139,34 @@ class RoundsTest {
   }
 
   @Test
+  void proposals_areRefusedAndTakeNoRoom_ifTheirIdsWouldNotLastUntilTheirEnds() {
+    answer(0, 2);
+    commit();
+    long from = rounds.get(0).entries().get(0).timestampMillis() + 60_000;
+    Payload large = Payload.of(new byte[100_000]);
+    for (int i = 0; i < 200; i++) {
+      core.propose(new Proposal(large, "c", EntryKind.HOSTED, 0, from, from + 1, false), now);
+      settle();
+    }
+
+    assertThat(refusals).hasSize(200).containsOnly(Refusal.EXPIRED);
+  }
+
+  @Test
+  void promisedWork_isAdmitted_whenCallersHaveTakenAllBytes() {
+    for (int i = 0; i < 200; i++) {
+      propose("later");
+    }
+    assertThat(refusals).containsOnly(Refusal.OVERLOADED);
+    refusals.clear();
+
+    core.propose(Proposal.promised(Payload.of(new byte[100_000]), "credit", 0), now);
+    settle();
+
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
   void changeOfMembers_voidsTheRoundAndItsDecodedCommands() {
     core.changeMembers(0, new Configuration(List.of(SELF, OTHER), List.of(new ReplicaId(3))), now);
     answer(0, 2);

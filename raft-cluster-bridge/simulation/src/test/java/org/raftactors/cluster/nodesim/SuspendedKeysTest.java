@@ -165,6 +165,22 @@ class SuspendedKeysTest {
     assertThat(node.countOf("shop")).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, true", "3, false", "1, true"})
+  void hangingDirectMessage_suspendsOnlyItsTargetAndArrivesOnce(int nodes, boolean heeds) {
+    Runnable step = heeds ? SuspendedKeysTest::heedInterrupt : () -> {};
+    start(nodes, "auto", state -> work(runs == 1 ? ENDLESS : 0, step));
+
+    assertThat(outcome(neighbour(), "pay")).isEqualTo("done");
+    assertThat(outcome(neighbour(), "add")).isEqualTo("done");
+    assertThat(suspended()).singleElement().asString().contains("shop");
+    assertThat(runs).isOne();
+
+    assertThat(resume("shop", 0)).isTrue();
+    node.cluster.pass(65);
+    assertThat(node.countOf("shop")).isOne();
+  }
+
   @Test
   void endlessLoop_isNotPassedToAnotherLeaderByTheBalancing() {
     settings.put("raft-actors.leader-balancing.preferred-zone", "z2");

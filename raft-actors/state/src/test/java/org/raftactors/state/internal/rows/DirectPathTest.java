@@ -119,6 +119,66 @@ class DirectPathTest {
   }
 
   @Test
+  void message_isALetter_ifALetterFailsWhileItsPairCatchesUp() {
+    mayCatchUp = true;
+    target = (message, state) -> Integer.parseInt(message);
+    post("a", "b", "1");
+    post("a", "b", "bad");
+
+    assertThat(new Round().send("a", "b", "2").commit()).containsExactly("1");
+    assertThat(waiting()).endsWith("bad", "2");
+  }
+
+  @Test
+  void pair_doesNotCatchUp_afterAStepOfForgettingOrBeforeTheTimeOfItsLetter() {
+    mayCatchUp = true;
+    leader.replica.millis = 50;
+    post("a", "b", "1");
+    Packet step = new Packet(Kind.FORGET, List.of(Letter.none("a", "b")));
+    assertThat(new Round().take(step).send("a", "b", "2").direct).isEmpty();
+
+    leader.replica.millis = 49;
+    assertThat(new Round().send("a", "b", "2").direct).isEmpty();
+  }
+
+  @Test
+  void message_isALetter_afterADeliveryHasGivenItsPairALetter() {
+    Round round = new Round();
+    Packet delivery = new Packet(Kind.DELIVER, List.of(Letter.none("c", "a")));
+    round.follow(delivery, List.of(round.evaluate(round.at, it -> it.of("a").send("b", "1"))));
+
+    assertThat(round.send("a", "b", "2").direct).isEmpty();
+  }
+
+  @Test
+  void dueCommand_isALetter_ifItsKeySendsOneWhileItCatchesUp() {
+    mayCatchUp = true;
+    target = (message, state) -> state.of("k").send("k", "next");
+    post("k", "k", "first");
+    schedule("due", 0);
+
+    assertThat(new Round().due().commit()).containsExactly("first");
+  }
+
+  @Test
+  void outcome_isALetter_afterAnotherHasFailedInItsRound() {
+    target = (message, state) -> Integer.parseInt(message);
+    String id = leader.call("k", 7L);
+    String other = leader.call("k", 8L);
+
+    assertThat(new Round().answer(id, "bad").answer(other, "1").commit()).isEmpty();
+    assertThat(waiting()).containsExactly("bad", "1");
+  }
+
+  @Test
+  void dueCommand_doesNotRun_ifAKeyOfItsEntryHasMovedAway() {
+    schedule("due", 0);
+    Packet due = new Packet(Kind.DUE, List.of(Letter.none("k", "k"), Letter.none("far", "far")));
+
+    assertThat(new Round().take(due).direct).isEmpty();
+  }
+
+  @Test
   void message_isALetter_whenTheMarksOfItsPairDoNotFit() {
     mayCatchUp = true;
     leader.take(Kind.DELIVER, List.of(Letter.none("a", "b").followedBy(0, new byte[1])));
@@ -191,6 +251,7 @@ class DirectPathTest {
     leader.replica.millis = 3;
 
     assertThat(new Round().due().commit()).containsExactly("1");
+    assertThat(waiting()).isEmpty();
     assertThat(new Round().due().commit()).isEmpty();
     assertThat(waiting()).containsExactly("bad", "3");
   }
