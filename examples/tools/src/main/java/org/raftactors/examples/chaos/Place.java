@@ -114,6 +114,7 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     List<String> settings =
         new ArrayList<>(List.of("raft-actors.log-archive.directory=" + archive));
     settings.addAll(WalletBackups.settings(root, options.seconds()));
+    settings.add("raft-actors.node.partitions=2"); // With one, every transfer would be direct.
     if (options.shippedSettings()) {
       return aging(options, id, nodes, settings);
     }

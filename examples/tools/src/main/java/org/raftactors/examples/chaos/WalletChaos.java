@@ -28,6 +28,9 @@ import org.raftactors.internal.commands.backup.BackupName;
  * third cluster then begins with a periodic backup from the time of the load. The {@link
  * WalletWitness} checks that backup, and a view of the balances in all three clusters.
  *
+ * <p>The wallet has two partitions, so half of the transfers take the direct path. At the start and
+ * during each deployment, 768 further callers add a peak of transfers.
+ *
  * <p>The periods scale with {@code --seconds}. In two hours, another build is deployed every ten
  * minutes, and a node is killed every half hour. Each build charges another fee for withdrawals.
  * Ids, snapshots, bases and restore points turn over after five minutes. In a run of more than an
@@ -110,7 +113,7 @@ final class WalletChaos {
     ExecutorService sampler = Executors.newSingleThreadExecutor();
     try {
       load.start(clock, promptness);
-      Future<?> sampling = sampler.submit(() -> sampleAll(samples, clock));
+      Future<?> sampling = sampler.submit(() -> sampleAll(samples, clock, load));
       int build = 0;
       do {
         build++;
@@ -154,16 +157,21 @@ final class WalletChaos {
     return millis;
   }
 
-  /** Takes a fixed number of samples, however slow the machine is, and returns that number. */
-  private long sampleAll(AgingSamples samples, Clock clock)
-      throws IOException, InterruptedException {
+  /**
+   * Takes a fixed number of samples, however slow the machine is, and returns that number. The
+   * peaks lie between two samples, so that their connections do not count as a leak.
+   */
+  private long sampleAll(AgingSamples samples, Clock clock, WalletLoad load)
+      throws IOException, InterruptedException, ExecutionException {
     long rounds = plan.seconds() * 1_000L / plan.sampleMillis();
     for (long round = 0; round < rounds; round++) {
       waiting.pass((2 * round + 1) * plan.sampleMillis() / 2 - clock.nowMillis());
       nodes.sample(samples);
       samples.add(ARCHIVE, cluster.bucket().count());
       samples.add("load", promptness.totals());
-      if (round % 10 == 9) {
+      if (round % 10 == 0) {
+        load.peak();
+      } else if (round % 10 == 9) {
         Files.writeString(
             root.resolve("classes-" + (round / 10) + ".txt"),
             nodes.ask(cluster.places().get(ELDER), "classes"));

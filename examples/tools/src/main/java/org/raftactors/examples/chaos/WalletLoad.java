@@ -22,6 +22,11 @@ import java.util.stream.IntStream;
 final class WalletLoad implements AutoCloseable {
 
   private static final int CALLERS = 64;
+  private static final int CALLERS_OF_A_PEAK = 768;
+
+  /** A peak has as many transfers as the steady load has requests in this time. */
+  private static final int SECONDS_IN_A_PEAK = 10;
+
   private static final int OPENING_CENTS = 1_000;
   private static final int PAYEES = 2;
   private static final int MOST_FINDINGS = 10;
@@ -37,6 +42,7 @@ final class WalletLoad implements AutoCloseable {
   private final AtomicLongArray balances;
   private final Set<Long> fees = ConcurrentHashMap.newKeySet();
   private final AtomicLong next = new AtomicLong();
+  private final AtomicLong inPeaks = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong slowestMillis = new AtomicLong();
   private final ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
@@ -105,11 +111,36 @@ final class WalletLoad implements AutoCloseable {
         balances.addAndGet(account, -cents - answer.number());
       }
     } else {
-      int payee = (account + 1 + random.nextInt(PAYEES)) % balances.length();
-      if (caller.write(account, "transfer/a" + payee + "/" + cents, number).status() == 200) {
-        balances.addAndGet(account, -cents);
-        balances.addAndGet(payee, cents);
-      }
+      transfer(caller, number, random);
+    }
+  }
+
+  private void transfer(Caller caller, long id, SplittableRandom random)
+      throws InterruptedException {
+    int account = random.nextInt(balances.length());
+    int payee = (account + 1 + random.nextInt(PAYEES)) % balances.length();
+    int cents = 1 + random.nextInt(100);
+    if (caller.write(account, "transfer/a" + payee + "/" + cents, id).status() == 200) {
+      balances.addAndGet(account, -cents);
+      balances.addAndGet(payee, cents);
+    }
+  }
+
+  /** Adds transfers from many further callers, who never pause. Returns when all are decided. */
+  void peak() throws InterruptedException, ExecutionException {
+    AtomicLong left = new AtomicLong((long) SECONDS_IN_A_PEAK * options.size().rate());
+    Work work =
+        caller -> {
+          while (left.getAndDecrement() > 0) {
+            long id = -inPeaks.incrementAndGet();
+            transfer(caller, id, new SplittableRandom(options.seed() + id));
+          }
+        };
+    ExecutorService further = Executors.newVirtualThreadPerTaskExecutor();
+    try {
+      join(inCallers(CALLERS_OF_A_PEAK, further, work));
+    } finally {
+      further.shutdownNow();
     }
   }
 
@@ -149,16 +180,21 @@ final class WalletLoad implements AutoCloseable {
 
   void report(ObjectNode line) {
     line.put("dropped", dropped.get())
+        .put("transfersInPeaks", inPeaks.get())
         .put("slowestMs", slowestMillis.get())
         .put("builds", builds())
         .put("cents", IntStream.range(0, balances.length()).mapToLong(balances::get).sum());
   }
 
   private List<Future<Boolean>> inAllCallers(Work work) {
-    return IntStream.range(0, CALLERS)
+    return inCallers(CALLERS, threads, work);
+  }
+
+  private List<Future<Boolean>> inCallers(int callers, ExecutorService executor, Work work) {
+    return IntStream.range(0, callers)
         .mapToObj(
             number ->
-                threads.submit(
+                executor.submit(
                     () -> {
                       Caller caller = new Caller(number);
                       try {

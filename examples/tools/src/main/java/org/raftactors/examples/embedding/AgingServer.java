@@ -22,8 +22,6 @@ import org.raftactors.cluster.WebReply;
 /** The HTTP server of a node in an aging run. It serves the load, and measures its own process. */
 final class AgingServer {
 
-  private static final int THREADS = 32;
-
   private final HttpServer http;
 
   /** Answers a method with a path. The id is empty if the request has none. */
@@ -46,7 +44,7 @@ final class AgingServer {
 
   /** Serves until the actor system has ended. */
   void start(ActorSystem<?> system, Api api) {
-    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     http.setExecutor(threads);
     http.createContext(
         "/",

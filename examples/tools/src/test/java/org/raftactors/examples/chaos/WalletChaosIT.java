@@ -21,6 +21,7 @@ class WalletChaosIT {
     assertThat(result.findings()).as(result.line().toString()).isEmpty();
     assertThat(result.line().get("builds").asInt()).isEqualTo(2);
     assertThat(result.line().get("searches").asInt()).isPositive();
+    assertThat(result.line().get("transfersInPeaks").asInt()).isEqualTo(1_000);
     assertThat(result.line().get("kills").asInt()).isEqualTo(1);
   }
 }
