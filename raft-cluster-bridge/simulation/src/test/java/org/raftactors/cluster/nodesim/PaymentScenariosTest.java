@@ -9,15 +9,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.clients.Payments;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.faults.Peak;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.levels.LevelCall;
 import org.raftactors.cluster.nodesim.levels.LowLevel;
 import org.raftactors.cluster.nodesim.losses.LossFault;
+import org.raftactors.cluster.nodesim.machine.Costs;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
@@ -90,12 +94,27 @@ class PaymentScenariosTest {
   }
 
   @Test
-  void pairsThatDoNotFit_areReportedAndRepaired_afterARestore() {
+  void money_keepsItsSum_whenAPeakMeetsACrashAndASplit() {
+    settings.putAll(Costs.SETTINGS);
+    settings.putAll(Map.of(Recording.SETTING, true, Paths.PERCENT, 70));
+    List.of(3_000, 9_000).forEach(at -> add(at, Peak.PEAK_OF_SLOW_REQUESTS));
+    add(3_400, ProcessFault.KILL);
+    add(9_200, PartitionCall.SPLIT);
+
+    reach(3, true, Payments.IN_A_PEAK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pairsThatDoNotFit_areHeldAndRepaired_afterARestore(boolean records) {
     settings.put(BackupAction.OLDER, true);
+    if (records) {
+      settings.put(Recording.SETTING, true);
+    }
     add(12_000, BackupAction.BACKUP);
     add(17_000, LossFault.LOSE_ALL);
 
-    reach(3, false, "money: node reports pairs that do not fit", Money.REPAIRED);
+    reach(3, false, "money: node reports pairs that do not fit", Money.HELD, Money.REPAIRED);
   }
 
   @Test

@@ -165,7 +165,7 @@ public final class Clients {
     flows.ifPresent(each -> each.demandProgress(true));
   }
 
-  Optional<Payments> payments() {
+  public Optional<Payments> payments() {
     return payments;
   }
 

@@ -269,6 +269,10 @@ final class PairOperator {
     for (Machine machine : calls.nodes()) {
       demand(() -> unreportedBy(machine));
     }
+    // The judge of the hold needs a command that comes before the repair.
+    for (Pair misfit : money.pairs().stream().filter(Pair::awaitsRepair).limit(1).toList()) {
+      List.of(misfit.from(), misfit.to()).forEach(payments::isWritable);
+    }
     isAlerted = true;
     demand(this::unrest);
   }

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.judges.Progress;
@@ -36,6 +38,9 @@ public final class Payments {
    * differ in age.
    */
   public static final String BACKUP_PAUSE = "simulation.pause-in-backups";
+
+  /** Counts the payments that a peak has got committed. */
+  public static final String IN_A_PEAK = "money: payment in a peak";
 
   private static final Duration SURGE = Duration.ofMillis(300);
 
@@ -126,11 +131,29 @@ public final class Payments {
     String to = Bank.ACCOUNTS.get(ofBusyPairs.nextInt(Bank.ACCOUNTS.size()));
     for (int left = 10; left > 0; left--) {
       calls.world.after(
-          ofBusyPairs.nextLong(Duration.ofMillis(20).toNanos()),
-          () -> {
-            Caller at = loading ? calls.anyCaller() : null;
-            if (at != null) {
-              calls.watch(send(at, new Order(from, Kind.PAY, newId(), 0, to)));
+          ofBusyPairs.nextLong(Duration.ofMillis(20).toNanos()), () -> pay(from, to, () -> {}));
+    }
+  }
+
+  /** Makes payments without money, so that each sends a message whatever the balances are. */
+  public void peak(int payments, Duration within, RandomGenerator choices) {
+    for (int left = payments; left > 0; left--) {
+      String from = Bank.ACCOUNTS.get(choices.nextInt(1, Bank.ACCOUNTS.size()));
+      String to = Bank.ACCOUNTS.get(choices.nextInt(Bank.ACCOUNTS.size()));
+      calls.world.after(
+          choices.nextLong(within.toNanos()),
+          () -> pay(from, to, () -> calls.world.count(IN_A_PEAK)));
+    }
+  }
+
+  private void pay(String from, String to, Runnable committed) {
+    Caller at = loading ? calls.anyCaller() : null;
+    if (at != null) {
+      calls.judge(
+          send(at, new Order(from, Kind.PAY, newId(), 0, to)),
+          isCommitted -> {
+            if (isCommitted) {
+              committed.run();
             }
           });
     }
@@ -219,6 +242,10 @@ public final class Payments {
               boolean isCommitted = result instanceof ProposalResult.Committed<String>;
               if (isCommitted || result instanceof ProposalResult.Rejected<String>) {
                 money.answered(order, isCommitted);
+              }
+              if (result instanceof Rejection no
+                  && no.cause().equals(RejectCause.MESSAGES_DIFFER)) {
+                calls.world.count(Money.HELD);
               }
               if (result instanceof ProposalResult.Committed<String> committed) {
                 money.confirmed(order, committed.result());

@@ -11,11 +11,12 @@ import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.testkit.internal.actors.Randoms;
 
-/** More requests than the state machines can serve, because their work takes time. */
+/** More requests and payments than the state machines can serve, because their work takes time. */
 public enum Peak implements Action {
   PEAK_OF_SLOW_REQUESTS;
 
   private static final int REQUESTS = 200;
+  private static final int PAYMENTS = 300;
   private static final Duration LENGTH = Duration.ofSeconds(3);
   private static final List<Integer> COMMAND_MILLIS = List.of(0, 2, 20);
   private static final List<Integer> QUERY_MILLIS = List.of(60, 300, 1_300);
@@ -43,6 +44,7 @@ public enum Peak implements Action {
     for (int i = 0; i < REQUESTS; i++) {
       on.site().world().after(on.random().nextLong(LENGTH.toNanos()), clients::request);
     }
+    clients.payments().ifPresent(it -> it.peak(PAYMENTS, LENGTH.dividedBy(6), on.random()));
     on.endsWith(
         "commands and queries are quick again",
         () -> on.site().machines().forEach(it -> it.costs().set(Duration.ZERO, Duration.ZERO)));

@@ -11,8 +11,8 @@
  * FalseAlarm}. In a tenth, each node has its own {@code Timings}, and {@code explain} must report
  * that. In some runs, all wall clocks make a {@code ClockLeap}, which no log may follow. Where
  * request ids last for only a minute, {@code HeldCopies} delay requests for any time, also beyond
- * that minute. In a tenth of the runs, each storm has a {@code Peak} of requests whose commands and
- * queries take time.
+ * that minute. In a tenth of the runs, each storm has a {@code Peak} of requests and payments whose
+ * commands and queries take time.
  *
  * <p>In one run of twelve, the application of one node throws or hangs in some of its calls, or the
  * node lacks the named application. The partitions must then serve without that node, and promptly

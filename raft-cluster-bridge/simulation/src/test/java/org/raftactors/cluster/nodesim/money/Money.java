@@ -25,6 +25,9 @@ public final class Money {
   /** Counts the pairs whose numbers did not fit after a restore or a recovery, and now do. */
   public static final String REPAIRED = "money: pair repaired";
 
+  /** Counts the commands that were rejected because a pair of their account did not fit. */
+  public static final String HELD = "money: held account rejects a command";
+
   /** Counts the runs that have ended with the exact sum. */
   public static final String EXACT = "money: sum is exact";
 
@@ -167,8 +170,9 @@ public final class Money {
       known.add(booking);
       calls.booked(booking);
       judgeNew(machine, booking);
-      if (!booking.sender().isEmpty() && !(context instanceof BatchContext it && it.isDirect())) {
-        pair(booking.sender(), booking.account()).hadLetter();
+      if (!booking.sender().isEmpty()) {
+        pair(booking.sender(), booking.account())
+            .tookPath(context instanceof BatchContext it && it.isDirect());
       }
       ids.booked(booking);
       agenda.booked(booking);

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.money;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -66,9 +68,26 @@ class MoneyTest {
     money.listed(List.of(item), 0, false);
   }
 
+  @Test
+  void numberOfALetter_leavesOutDirectMessages() {
+    Pair pair = money.pair(FROM, TO);
+    for (boolean isDirect : List.of(false, true, true, false)) {
+      pair.reminded(new Order(TO, Order.Kind.CREDIT, "b1", 0, "-"), 0);
+      pair.tookPath(isDirect);
+    }
+
+    assertThat(pair.next()).isEqualTo(3);
+    assertThat(LongStream.of(1, 2, 3))
+        .map(
+            it ->
+                new StalledPair(new PartitionId(1), FROM, TO, true, 0, 0, 0, it, Optional.empty()))
+        .map(pair::numberOf)
+        .containsExactly(1L, 4L, 5L);
+  }
+
   private void deliverAMessage() {
     money.pair(FROM, TO).reminded(new Order(TO, Order.Kind.CREDIT, "b1", 0, "-"), 0);
-    money.pair(FROM, TO).hadLetter();
+    money.pair(FROM, TO).tookPath(false);
   }
 
   /** Returns a state in which one message has arrived. */

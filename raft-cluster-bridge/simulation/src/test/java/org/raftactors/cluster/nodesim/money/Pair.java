@@ -17,8 +17,8 @@ import org.raftactors.internal.core.post.Letter;
  * Judges the messages from one account to another in one cluster. Each message must arrive once and
  * in its order, unless the operator drops it.
  *
- * <p>The numbers of this judge never begin again. So they differ from those of the product once a
- * pair has been forgotten.
+ * <p>The numbers of this judge never begin again, and count direct messages, too. So they differ
+ * from those of the product once a pair has been forgotten or has had a direct message.
  */
 public final class Pair {
 
@@ -42,6 +42,9 @@ public final class Pair {
   private final Set<Long> arrived = new HashSet<>();
   private final Set<Long> dropped = new HashSet<>();
 
+  /** The numbers of the direct messages in their order. The product gives these no number. */
+  private final List<Long> direct = new ArrayList<>();
+
   /** For each number, the calls to drop it that have not answered "no". */
   private final Map<Long, Integer> drops = new HashMap<>();
 
@@ -54,6 +57,7 @@ public final class Pair {
   private final boolean mayBeTooOld;
 
   private long sent;
+  private long lastArrived;
   private long earliestMillis = Long.MAX_VALUE;
   private boolean hasHadLetter;
   private boolean mayStall;
@@ -91,12 +95,15 @@ public final class Pair {
   }
 
   /**
-   * Returns this judge's number of a listed message, or -1 if the message was never due. The
-   * product gives no number to a direct message, so only the command identifies a message.
+   * Returns this judge's number of a message that the operator names, or -1 if the message was
+   * never due. Without a readable command, the product's number identifies it.
    */
   public long numberOf(StalledPair item) {
-    long otherwise = mayBeginAgain() ? -1 : item.next();
-    return numbers.getOrDefault(item.command().orElse("").strip(), otherwise);
+    long number = item.next();
+    for (long each : direct) {
+      number += each <= number ? 1 : 0;
+    }
+    return numbers.getOrDefault(item.command().orElse("").strip(), mayBeginAgain() ? -1 : number);
   }
 
   /** Judges a state at rest in a run that forgets no pairs, where the audit needs all marks. */
@@ -115,9 +122,12 @@ public final class Pair {
     mayStall |= message.order.id().endsWith(Order.REFUSED);
   }
 
-  /** Notes that a letter has arrived. A direct message leaves no mark. */
-  void hadLetter() {
-    hasHadLetter = true;
+  /** Notes the path of the message that has just arrived. A direct message leaves no mark. */
+  void tookPath(boolean isDirect) {
+    hasHadLetter |= !isDirect;
+    if (isDirect) {
+      direct.add(lastArrived);
+    }
   }
 
   void sent(Booking booking) {
@@ -147,6 +157,7 @@ public final class Pair {
       }
     }
     arrived.add(message.number);
+    lastArrived = message.number;
     if (dropped.contains(message.number)) {
       fail("has delivered the dropped " + message);
     }
@@ -190,9 +201,9 @@ public final class Pair {
     return name.substring(name.indexOf('>') + 1);
   }
 
-  /** Returns the number of the next message to arrive, which may not have been sent yet. */
+  /** Returns the product's number of the next letter to arrive, which may not have been sent. */
   public long next() {
-    return due.isEmpty() ? sent + 1 : due.element().number;
+    return (due.isEmpty() ? sent + 1 : due.element().number) - direct.size();
   }
 
   /** Tells whether the pair has had any cause to wait for the operator. */
