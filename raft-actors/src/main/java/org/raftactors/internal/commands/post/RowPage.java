@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.raftactors.Codec;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.util.KeySpace;
@@ -24,6 +25,23 @@ import org.raftactors.internal.support.util.Wtf8;
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record RowPage(boolean records, byte[] next, List<Row> rows) {
+  /**
+   * The codec of the readers of pages. A replica in their actor system sends them the packet
+   * itself, so a page must share no array with the state.
+   */
+  public static final Codec<Packet> PACKETS =
+      new Codec<>() {
+        @Override
+        public byte[] encode(Packet packet) {
+          return packet.encode();
+        }
+
+        @Override
+        public Packet decode(byte[] bytes, int offset, int length) {
+          return Packet.decode(bytes, offset, length);
+        }
+      };
+
   private static final int KEY = Long.BYTES + Integer.BYTES;
 
   /** A row with its encoded value. */

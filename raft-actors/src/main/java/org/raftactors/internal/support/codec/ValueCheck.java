@@ -108,23 +108,28 @@ public final class ValueCheck {
     verify(codec, value, bytes, Rigor.PASSING);
   }
 
-  /** Throws a {@link CodecException} if the bytes of a query or an answer must not be sent. */
-  public <T> void verifyPassing(Codec<T> codec, T value, byte[] bytes) {
+  /**
+   * Throws a {@link CodecException} if the bytes of a query or an answer must not be sent.
+   *
+   * @return the value that the check has decoded, or null if it has decoded none
+   */
+  public <T> @Nullable T verifyPassing(Codec<T> codec, T value, byte[] bytes) {
     CborExactReader exact = CborExactReader.of(codec);
-    if (exact != null && exact.isExact()) {
-      verify(codec, value, bytes, Rigor.PASSING);
-    }
+    return exact != null && exact.isExact() ? verify(codec, value, bytes, Rigor.PASSING) : null;
   }
 
-  private static <T> void verify(Codec<T> codec, T value, byte[] bytes, Rigor rigor) {
+  private static <T> @Nullable T verify(Codec<T> codec, T value, byte[] bytes, Rigor rigor) {
     CborExactReader exact = CborExactReader.of(codec);
     if (exact != null && !exact.needsNoCheck(value)) {
-      LargeStack.FOR_NEW_VALUES.run(
-          CborDepth.isDeep(bytes), () -> compare(value, decode(codec, value, bytes), rigor));
+      T read =
+          LargeStack.FOR_NEW_VALUES.call(
+              CborDepth.isDeep(bytes), () -> compared(value, decode(codec, value, bytes), rigor));
       exact.cameBack(value);
+      return read;
     } else if (PlainCodecs.TEXT.equals(KeyedCodec.withoutKeys(codec))) {
       DefaultCodecs.checkText((String) value, bytes);
     }
+    return null;
   }
 
   private static <T> T decode(Codec<T> codec, T value, byte[] bytes) {
@@ -140,7 +145,7 @@ public final class ValueCheck {
     }
   }
 
-  private static void compare(Object value, Object read, Rigor rigor) {
+  private static <T> T compared(T value, T read, Rigor rigor) {
     String refused = value.getClass().getName() + " is refused, because ";
     String change;
     try {
@@ -156,5 +161,6 @@ public final class ValueCheck {
     if (change != null) {
       throw new CodecException(refused + change);
     }
+    return read;
   }
 }

@@ -117,6 +117,21 @@ class PeaksTest {
   }
 
   @Test
+  void longQueries_runOnTheNodesOfTheirCallers() {
+    nodes.forEach(at -> cluster.propose(at, KEY + " set first")); // Each learns who leads.
+    costs(ZERO, ofMillis(12));
+
+    List<Outcome> reads = offer(nodes, 60, 5, i -> read(ReadLevel.LINEARIZABLE, ofSeconds(5)));
+    cluster.nodes.pass(6);
+
+    assertServed(reads, 300, ofMillis(100));
+    assertThat(cluster.nodes.site.machines().stream().map(it -> it.costs().queries()))
+        .as("each node's 100, less a second in which it tries the leader")
+        .filteredOn(queries -> queries >= 75)
+        .hasSize(3);
+  }
+
+  @Test
   void burst_isAnsweredInFull_whenItsDeadlinesAllowThat() {
     costs(ZERO, ofMillis(20));
     List<Outcome> reads = new ArrayList<>();

@@ -24,6 +24,7 @@ import org.raftactors.internal.actor.machine.MachineTraits;
 import org.raftactors.internal.actor.machine.ReplicaBlueprint;
 import org.raftactors.internal.commands.apply.Applied;
 import org.raftactors.internal.commands.post.Post;
+import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.core.log.Payload;
@@ -37,6 +38,7 @@ import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.LogText;
 import org.raftactors.internal.support.monitoring.ThrottledLog;
 import org.raftactors.internal.support.process.ProcessEnvironment;
+import org.raftactors.internal.support.requests.LocalReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -291,7 +293,8 @@ public final class HostAnswers<Q, R> {
         Packet asked = Packet.decode(payload.bytes(), payload.offset(), payload.length());
         Packet answer =
             new Packet(Packet.Kind.ANSWER, post == null ? List.of() : post.query(asked));
-        return new ReadResult.Answered<>(answer.encode(), tokenOf(position));
+        boolean isLocal = LocalReader.decodesWith(read.replyTo(), RowPage.PACKETS);
+        return new ReadResult.Answered<>(isLocal ? answer : answer.encode(), tokenOf(position));
       }
       Q query = CodecCalls.decode(queries, payload.bytes(), payload.offset(), payload.length());
       decoded = true;

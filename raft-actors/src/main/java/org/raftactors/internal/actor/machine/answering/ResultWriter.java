@@ -76,13 +76,21 @@ final class ResultWriter<R> {
   }
 
   /**
-   * Encodes the answer to a query as {@link #encode} does, unless its reader takes the value that
-   * it would decode, and that value can be made without the bytes. Such a value is never an array.
+   * Encodes and checks the answer to a query. A reader that takes the decoded value gets a copy
+   * that was made without the bytes, or else the copy that the check has decoded. Such a copy is
+   * never an array of bytes.
+   *
+   * @throws RuntimeException as {@link #encode} does, or if the answer would arrive changed
    */
   Object answer(R result, ActorRef<?> replyTo) {
-    Object copy =
-        LocalReader.decodesWith(replyTo, codec) ? PlainCopy.of(codec, result, most) : null;
-    return copy != null ? copy : encode(result, Kind.QUERY, replyTo);
+    boolean takesValue = LocalReader.decodesWith(replyTo, codec);
+    Object copy = takesValue ? PlainCopy.of(codec, result, most) : null;
+    if (copy != null) {
+      return copy;
+    }
+    byte[] bytes = encode(result, Kind.QUERY, replyTo);
+    R checked = values.verifyPassing(codec, result, bytes);
+    return takesValue && checked != null && !(checked instanceof byte[]) ? checked : bytes;
   }
 
   /**
@@ -91,8 +99,7 @@ final class ResultWriter<R> {
    * @param kind of the request
    * @param replyTo gets it
    * @throws TooLarge if it does not fit a message, and must
-   * @throws RuntimeException if the codec refuses it, as most do with null, or if the answer to a
-   *     query would arrive changed
+   * @throws RuntimeException if the codec refuses it, as most do with null
    */
   byte[] encode(R result, Kind kind, ActorRef<?> replyTo) {
     boolean isLocal = !replyTo.path().address().hasGlobalScope();
@@ -105,9 +112,7 @@ final class ResultWriter<R> {
           new TooLarge(bytes.length + " bytes", most, false).getMessage(),
           kind.consequence);
     }
-    if (kind == Kind.QUERY) { // The result of a command is checked before its commit.
-      values.verifyPassing(codec, result, bytes);
-    }
+
     return bytes;
   }
 

@@ -71,6 +71,12 @@ public final class CborExactReader {
   /** True for each of them that has passed one check. A thread that misses this checks again. */
   private final boolean[] confirmed;
 
+  /** The other classes of which a value has passed its check. */
+  private final Set<Class<?>> passed = ConcurrentHashMap.newKeySet();
+
+  /** Is null until it is needed, which it is only for a codec of results. */
+  private volatile @Nullable Set<Class<?>> copyable;
+
   /** The texts name only classes and fields, so the program's size bounds their number. */
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
@@ -101,6 +107,7 @@ public final class CborExactReader {
     this.plain =
         isDefault ? CborTypeCheck.plainClassesOf(type).toArray(Class<?>[]::new) : new Class<?>[0];
     this.confirmed = new boolean[plain.length];
+    this.copyable = isDefault ? null : Set.of();
   }
 
   /** Returns null for a codec that is no {@link CborCodec}. */
@@ -127,7 +134,19 @@ public final class CborExactReader {
     int index = indexOf(value.getClass());
     if (index >= 0) {
       confirmed[index] = true;
+    } else if (!passed.contains(value.getClass())) {
+      passed.add(value.getClass());
     }
+  }
+
+  /** Tells whether a value that needs a check has a copyable class, which Jackson can read. */
+  boolean isCopyable(Object value) {
+    Set<Class<?>> known = copyable;
+    if (known == null) {
+      known = CborTypeCheck.copyableClassesOf(type);
+      copyable = known;
+    }
+    return known.contains(value.getClass()) && passed.contains(value.getClass());
   }
 
   private int indexOf(Class<?> ofValue) {

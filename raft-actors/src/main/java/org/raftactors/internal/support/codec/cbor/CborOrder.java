@@ -60,6 +60,12 @@ final class CborOrder extends BeanSerializerModifier {
     return SHUFFLED.contains(type.getRawClass()) ? new Sorting(serializer) : serializer;
   }
 
+  /** Returns a set or map in the order in which it is written. */
+  static Object asWritten(Object value) {
+    boolean maySort = SHUFFLED.contains(value.getClass()) || value.getClass() == HashSet.class;
+    return maySort ? inOrder(value) : value;
+  }
+
   private static Object inOrder(Object value) {
     Collection<?> keys = value instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) value;
     if (keys.size() < 2) {

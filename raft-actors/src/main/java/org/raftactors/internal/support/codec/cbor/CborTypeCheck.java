@@ -12,8 +12,12 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +33,9 @@ import org.raftactors.codec.CodecException;
  * <em>plain</em> class comes back, so none needs a check. A map with a bare record as its key never
  * comes back. Both rules hold only where no annotation of Jackson and no code of the application
  * has a say. All other types are checked value by value.
+ *
+ * <p>A <em>copyable</em> class may also have sets, maps, more kinds of time, and records with their
+ * own constructor or accessors. {@link PlainCopy} can tell what comes back of each of its values.
  */
 public final class CborTypeCheck {
 
@@ -47,16 +54,33 @@ public final class CborTypeCheck {
           Instant.class,
           LocalDate.class);
 
+  private static final Set<Class<?>> TIMES =
+      Set.of(LocalDateTime.class, LocalTime.class, OffsetDateTime.class, Duration.class);
+
+  private static final Set<Type> KEYS = Set.of(String.class, Integer.class, Long.class, UUID.class);
+
   /** False for a class that is still being examined, so that no recursive type is plain. */
   private final Map<Class<?>, Boolean> known = new HashMap<>();
 
-  private CborTypeCheck() {}
+  /** True if copyable classes count as plain. */
+  private final boolean copies;
+
+  private CborTypeCheck(boolean copies) {
+    this.copies = copies;
+  }
 
   /** Returns the plain classes among a class itself, or among the classes of a sealed type. */
   static Set<Class<?>> plainClassesOf(Class<?> root) {
     Set<Class<?>> plain = new HashSet<>();
-    new CborTypeCheck().collect(CborScalarGuard.boxed(root), plain);
+    new CborTypeCheck(false).collect(CborScalarGuard.boxed(root), plain);
     return plain;
+  }
+
+  /** The same for copyable classes. */
+  static Set<Class<?>> copyableClassesOf(Class<?> root) {
+    Set<Class<?>> copyable = new HashSet<>();
+    new CborTypeCheck(true).collect(CborScalarGuard.boxed(root), copyable);
+    return copyable;
   }
 
   private void collect(Class<?> type, Set<Class<?>> plain) {
@@ -69,20 +93,26 @@ public final class CborTypeCheck {
 
   private boolean isPlain(Type type) {
     if (type instanceof ParameterizedType generic) {
-      Type content = generic.getActualTypeArguments()[0];
+      Type[] arguments = generic.getActualTypeArguments();
+      Type content = arguments[arguments.length - 1];
       boolean holdsOptions =
           content instanceof ParameterizedType inner && inner.getRawType() == Optional.class;
-      return (generic.getRawType() == List.class || generic.getRawType() == Optional.class)
-          && !holdsOptions
-          && isPlain(content);
+      return isContainer(generic.getRawType(), arguments[0]) && !holdsOptions && isPlain(content);
     } else if (!(type instanceof Class<?>)) {
       return false;
     }
     Class<?> raw = CborScalarGuard.boxed((Class<?>) type);
     if (known.putIfAbsent(raw, false) == null) {
-      known.put(raw, SCALARS.contains(raw) || isPlainClass(raw));
+      known.put(raw, SCALARS.contains(raw) || (copies && TIMES.contains(raw)) || isPlainClass(raw));
     }
     return known.getOrDefault(raw, false);
+  }
+
+  private boolean isContainer(Type raw, Type first) {
+    boolean isKey = KEYS.contains(first) || (first instanceof Class<?> it && it.isEnum());
+    return raw == List.class
+        || raw == Optional.class
+        || (copies && (raw == Set.class || (raw == Map.class && isKey)) && isPlain(first));
   }
 
   private boolean isPlainClass(Class<?> type) {
@@ -95,7 +125,7 @@ public final class CborTypeCheck {
     }
     return isBareRecord(type)
         && Stream.of(type.getRecordComponents()).allMatch(it -> isPlain(it.getGenericType()))
-        && PlainRecords.hasOnlyGeneratedCode(type);
+        && (copies || PlainRecords.hasOnlyGeneratedCode(type));
   }
 
   private static boolean isBareSealed(Class<?> type) {

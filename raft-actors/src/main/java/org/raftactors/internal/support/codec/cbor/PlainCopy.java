@@ -6,17 +6,24 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
+import org.raftactors.internal.support.codec.cbor.CborComparison.Rigor;
 
 /**
- * Gives what encoding and decoding a value of a {@linkplain CborTypeCheck plain} class would give,
- * without the bytes. Lists are the only parts of such a value that can change. So they are copied,
- * with the records and options around them, and everything else is shared.
+ * Gives what encoding and decoding a value of a {@linkplain CborTypeCheck plain or copyable} class
+ * would give, without the bytes. Collections are the only parts of such a value that can change. So
+ * they are copied, with the records and options around them, and everything else is shared. A
+ * record with code of its own is made again from its accessors, as Jackson would make it.
  */
 public final class PlainCopy {
 
@@ -28,7 +35,8 @@ public final class PlainCopy {
    *
    * @param bytes an upper bound for its names and its primitives
    */
-  private record Shape(Constructor<?> constructor, List<Method> accessors, long bytes) {}
+  private record Shape(
+      Constructor<?> constructor, List<Method> accessors, long bytes, boolean hasOwnCode) {}
 
   /** Is empty for a record that its module does not open. */
   private static final ClassValue<Optional<Shape>> SHAPES =
@@ -44,7 +52,9 @@ public final class PlainCopy {
               sizeOf(name) + accessors.stream().mapToLong(it -> sizeOf(it.getName())).sum();
           return constructor.trySetAccessible()
                   && accessors.stream().allMatch(Method::trySetAccessible)
-              ? Optional.of(new Shape(constructor, accessors, bytes))
+              ? Optional.of(
+                  new Shape(
+                      constructor, accessors, bytes, !PlainRecords.hasOnlyGeneratedCode(type)))
               : Optional.empty();
         }
       };
@@ -63,15 +73,23 @@ public final class PlainCopy {
    */
   public static @Nullable Object of(Codec<?> codec, @Nullable Object value, long maxBytes) {
     CborExactReader reader = CborExactReader.of(codec);
-    if (reader == null || value == null || !reader.needsNoCheck(value)) {
+    if (reader == null || value == null) {
+      return null;
+    }
+    boolean isPlain = reader.needsNoCheck(value);
+    if (!isPlain && !reader.isCopyable(value)) {
       return null;
     }
     PlainCopy copying = new PlainCopy(maxBytes);
     try {
       Object copy = copying.copy(value);
-      return copying.room < 0 ? null : copy;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("the generated code of a record has failed", e);
+      boolean isSame =
+          copy != null
+              && copying.room >= 0
+              && (isPlain || CborComparison.findChange(value, copy, Rigor.PASSING) == null);
+      return isSame ? copy : null;
+    } catch (ReflectiveOperationException | RuntimeException ofOwnCode) {
+      return null; // The codec runs the same code, and reports its failure with a remedy.
     }
   }
 
@@ -95,13 +113,32 @@ public final class PlainCopy {
     } else if (value instanceof Optional<?> option) {
       return Optional.ofNullable(copy(option.orElse(null)));
     } else if (value instanceof List<?> list) {
-      List<@Nullable Object> copy = new ArrayList<>((int) Math.min(list.size(), room / ITEM_BYTES));
-      for (var elements = list.iterator(); room >= 0 && elements.hasNext(); ) {
-        copy.add(copy(elements.next()));
-      }
-      return copy;
+      return fill(new ArrayList<>((int) Math.min(list.size(), room / ITEM_BYTES)), list);
+    } else if (value instanceof Set<?> set) {
+      return fill(new LinkedHashSet<>(), (Set<?>) CborOrder.asWritten(set));
+    } else if (value instanceof Map<?, ?> map) {
+      return copyOf(map);
     }
     return value;
+  }
+
+  private Object fill(Collection<@Nullable Object> copy, Collection<?> all)
+      throws ReflectiveOperationException {
+    for (var elements = all.iterator(); room >= 0 && elements.hasNext(); ) {
+      copy.add(copy(elements.next()));
+    }
+    return copy;
+  }
+
+  private Object copyOf(Map<?, ?> map) throws ReflectiveOperationException {
+    Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
+    var entries = ((Map<?, ?>) CborOrder.asWritten(map)).entrySet().iterator();
+    while (room >= 0 && entries.hasNext()) {
+      Map.Entry<?, ?> entry = entries.next();
+      room = entry.getKey() == null ? -1 : room;
+      copy.put(copy(entry.getKey()), copy(entry.getValue()));
+    }
+    return copy;
   }
 
   @SuppressWarnings("ReferenceEquality") // A part that is shared needs no new record.
@@ -113,10 +150,13 @@ public final class PlainCopy {
     }
     room -= shape.bytes();
     List<Method> accessors = shape.accessors();
-    @Nullable Object[] parts = null;
+    @Nullable Object[] parts = shape.hasOwnCode() ? partsOf(record, accessors) : null;
     for (int i = 0; i < accessors.size(); i++) {
       Class<?> type = accessors.get(i).getReturnType();
-      Object part = type.isPrimitive() ? null : accessors.get(i).invoke(record);
+      if (type.isPrimitive()) {
+        continue;
+      }
+      Object part = parts == null ? accessors.get(i).invoke(record) : parts[i];
       Object copy = part == null && type == Optional.class ? Optional.empty() : copy(part);
       if (copy != part) {
         parts = parts == null ? partsOf(record, accessors) : parts;

@@ -3,14 +3,26 @@ package org.raftactors.internal.support.codec.cbor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +36,8 @@ class PlainCopyTest {
   sealed interface Result {}
 
   enum Kind {
-    DEBIT
+    DEBIT,
+    CREDIT
   }
 
   record Line(@Nullable String text, long cents, Kind kind) implements Result {}
@@ -37,7 +50,27 @@ class PlainCopyTest {
   record Scalars(BigDecimal amount, double rate, Float share, UUID id, Instant at, LocalDate day)
       implements Result {}
 
-  record Tags(Set<String> tags) implements Result {}
+  record Tags(Set<String> tags, Set<Kind> kinds) implements Result {}
+
+  record Named(Map<@Nullable String, @Nullable Line> lines, Map<Long, Map<Kind, List<UUID>>> ids)
+      implements Result {}
+
+  record Times(LocalDateTime local, LocalTime time, OffsetDateTime offset, Duration length)
+      implements Result {}
+
+  record Guarded(List<Line> lines, int page) implements Result {
+    Guarded {
+      lines = List.copyOf(lines);
+    }
+  }
+
+  record Doubling(long cents) implements Result {
+    Doubling {
+      cents = Math.multiplyExact(cents, 2);
+    }
+  }
+
+  record Mutable(Deque<String> texts) implements Result {}
 
   private static final Line LINE = new Line("\u00fc\ud83d\ude00", Long.MIN_VALUE, Kind.DEBIT);
 
@@ -59,7 +92,27 @@ class PlainCopyTest {
             Float.NaN,
             new UUID(1, 2),
             Instant.ofEpochSecond(-1, 1),
-            LocalDate.MAX));
+            LocalDate.MAX),
+        new Tags(Set.of("c", "a", "d", "b", "e"), new HashSet<>(List.of(Kind.values()))),
+        new Tags(new LinkedHashSet<>(List.of("b", "a")), Set.of()),
+        new Named(Collections.singletonMap("none", null), Map.of()),
+        new Named(
+            new TreeMap<>(Map.of("c", LINE, "a", LINE, "b", LINE)).reversed(),
+            Map.of(
+                7L,
+                Map.of(),
+                2L,
+                Map.of(),
+                30L,
+                Map.of(),
+                -1L,
+                Map.of(Kind.DEBIT, List.of(new UUID(1, 2))))),
+        new Times(
+            LocalDateTime.MAX,
+            LocalTime.MAX,
+            OffsetDateTime.parse("2027-01-08T10:00:00.000000001-09:30"),
+            Duration.ofSeconds(-5, 1)),
+        new Guarded(List.of(LINE), 1));
   }
 
   @ParameterizedTest
@@ -67,7 +120,8 @@ class PlainCopyTest {
   void copy_equalsTheDecodedValue_unlessTheBytesMightNotFit(Result value) {
     byte[] bytes = codec.encode(value);
 
-    assertThat(copyOf(value, 1 << 20)).isEqualTo(codec.decode(bytes, 0, bytes.length));
+    Result decoded = codec.decode(bytes, 0, bytes.length);
+    assertThat(copyOf(value, 1 << 20)).isEqualTo(decoded).hasToString(decoded.toString());
     assertThat(copyOf(value, bytes.length - 1)).isNull();
   }
 
@@ -86,9 +140,30 @@ class PlainCopyTest {
   }
 
   @Test
+  void copy_hasItsOwnSetsAndMaps() {
+    Set<String> tags = new HashSet<>(Set.of("a"));
+    List<UUID> ids = new ArrayList<>(List.of(new UUID(1, 2)));
+    Map<@Nullable String, @Nullable Line> lines = new HashMap<>(Map.of("a", LINE));
+    var tagged = new Tags(tags, Set.of());
+    var named = new Named(lines, Map.of(1L, Map.of(Kind.DEBIT, ids)));
+    String before = List.of(tagged, named).toString();
+
+    List<?> copies = Arrays.asList(copyOf(tagged, 1 << 20), copyOf(named, 1 << 20));
+    tags.clear();
+    ids.clear();
+    lines.clear();
+
+    assertThat(copies).hasToString(before);
+  }
+
+  @Test
   void value_isLeftToTheCodec_ifThatMightRefuseOrChangeIt() {
     assertThat(PlainCopy.of(codec, LINE, 1 << 20)).as("before the first check").isNull();
-    assertThat(copyOf(new Tags(Set.of("a")), 1 << 20)).isNull();
+    assertThat(PlainCopy.of(codec, new Guarded(List.of(), 1), 1 << 20)).isNull();
+    assertThat(copyOf(new Mutable(new ArrayDeque<>()), 1 << 20)).isNull();
+    assertThat(copyOf(new Doubling(1), 1 << 20)).isNull();
+    assertThat(copyOf(new Doubling(Long.MAX_VALUE / 2), 1 << 20)).isNull();
+    assertThat(copyOf(new Named(Collections.singletonMap(null, LINE), Map.of()), 1 << 20)).isNull();
     var half = new Line("\ud83d", 0, Kind.DEBIT);
     assertThat(copyOf(new Lines(List.of(LINE, half), 1), 1 << 20)).isNull();
   }

@@ -75,7 +75,7 @@ final class RowScan {
         int cut = Math.min(address.length, name + prefix.length);
         int order = Arrays.compareUnsigned(address, name, cut, prefix, 0, prefix.length);
         if (order == 0) {
-          byte[] value = found.value();
+          byte[] value = found.value().clone(); // A local reader gets this very array.
           rows.add(new RowPage.Row(placeOf(address), value));
           bytes += value.length;
           misses = 0;

@@ -124,10 +124,11 @@ public final class Frontier {
         .thenApply(all -> tokensOf(reads.stream().map(CompletableFuture::join).toList(), lineage));
   }
 
-  private static ReadResult<List<Token>> tokensOf(List<ReadResult<byte[]>> reads, Lineage lineage) {
+  private static ReadResult<List<Token>> tokensOf(
+      List<? extends ReadResult<?>> reads, Lineage lineage) {
     List<Token> tokens = new ArrayList<>();
-    for (ReadResult<byte[]> read : reads) {
-      if (read instanceof ReadResult.Answered<byte[]>(_, Token token)
+    for (ReadResult<?> read : reads) {
+      if (read instanceof ReadResult.Answered<?>(_, Token token)
           && lineage.isIn(token.partition(), token.generation())) {
         tokens.add(token);
       } else if (read instanceof Rejection no

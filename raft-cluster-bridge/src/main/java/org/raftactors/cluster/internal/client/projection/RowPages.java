@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.cluster.internal.client.ResultDecoding;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.PositionRange;
 import org.raftactors.internal.commands.post.RowPage;
@@ -28,6 +28,7 @@ import org.raftactors.internal.support.util.KeySpace;
 public final class RowPages {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final int PARALLEL_READS = 16;
+  private static final ResultDecoding<Packet> PACKETS = new ResultDecoding<>(RowPage.PACKETS);
 
   /** No runner can begin a copy until the nodes have been switched to recording. */
   static final class NotRecordingException extends IllegalStateException {
@@ -61,15 +62,23 @@ public final class RowPages {
 
   /** Returns all pages. It reads the next page while the consumer handles a page. */
   public Source<RowPage, NotUsed> all() {
-    return Source.unfoldAsync(RowPage.cursorAt(0), this::unfold)
-        .buffer(1, OverflowStrategy.backpressure());
+    return Source.lazySource(() -> Source.unfoldAsync(begin(RowPage.cursorAt(0)), this::unfold))
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
-  private CompletionStage<Optional<Pair<byte[], RowPage>>> unfold(byte[] cursor) {
+  /** The stage has no page at the end. */
+  private CompletionStage<Optional<RowPage>> begin(byte[] cursor) {
     return cursor.length == 0
         ? CompletableFuture.completedFuture(Optional.empty())
-        : at(cursor)
-            .thenApply(page -> Optional.of(Pair.create(page.result().next(), page.result())));
+        : at(cursor).thenApply(page -> Optional.of(page.result()));
+  }
+
+  /**
+   * Begins the next read before it passes a page on, because the consumer then keeps the stream.
+   */
+  private CompletionStage<Optional<Pair<CompletionStage<Optional<RowPage>>, RowPage>>> unfold(
+      CompletionStage<Optional<RowPage>> reading) {
+    return reading.thenApply(read -> read.map(page -> Pair.create(begin(page.next()), page)));
   }
 
   /** Reads the page at a cursor from its present owner, and follows a split or merge. */
@@ -115,24 +124,24 @@ public final class RowPages {
     return token;
   }
 
-  private CompletionStage<ReadResult<byte[]>> ask(MappedPartition partition, byte[] cursor) {
+  private CompletionStage<ReadResult<Packet>> ask(MappedPartition partition, byte[] cursor) {
     return ask(partition, cursor, DEADLINE);
   }
 
-  CompletionStage<ReadResult<byte[]>> ask(
+  CompletionStage<ReadResult<Packet>> ask(
       MappedPartition partition, byte[] cursor, Duration within) {
     long last = partition.range().map(PositionRange::last).orElse(-1L);
     byte[] query = new RowPage.Query(prefix, cursor, last).encode();
-    return logs.engine.read(partition, query, ReadLevel.LINEARIZABLE, within);
+    return logs.engine.read(partition, query, ReadLevel.LINEARIZABLE, within, PACKETS);
   }
 
   private static ReadResult.Answered<RowPage> pageOf(
-      MappedPartition from, ReadResult<byte[]> result) {
+      MappedPartition from, ReadResult<Packet> result) {
     if (result instanceof Rejection no) {
       throw new IllegalStateException(from.id() + " does not list its rows: " + no.cause().code());
     }
-    var answer = (ReadResult.Answered<byte[]>) result;
-    List<Letter> letters = Packet.decode(answer.result(), 0, answer.result().length).letters();
+    var answer = (ReadResult.Answered<Packet>) result;
+    List<Letter> letters = answer.result().letters();
     if (letters.isEmpty()) {
       throw new IllegalStateException(from.id() + " has no rows, because it runs no DiskMachine");
     }

@@ -13,12 +13,14 @@ import org.raftactors.core.membership.ReplicaId;
 
 /**
  * Decides whether a linearizable read briefly tries the replica on this node. Of three replicas, a
- * follower here serves after one round trip, and a leader elsewhere after two. But the follower
- * must first store and apply what is committed, so reads go to the leader for a second if the
- * follower is slow. For any thread; a wrong entry costs only time.
+ * follower here serves after one round trip, and a leader elsewhere after two. Of more replicas,
+ * both need two. A query here also spares the leader, and its answer needs no bytes. But the
+ * follower must first store and apply what is committed, so reads go to the leader for a second if
+ * the follower is slow. For any thread; a wrong entry costs only time.
  *
  * <p>A pause, a busy processor or a long round trip also delay answers, and the way to the leader
- * would only add to these. So the follower must be slow on average, and slower than the leader was.
+ * would only add to these. So the follower must be slow on average, and twice as slow as the leader
+ * was.
  */
 public final class OwnReplicas {
 
@@ -61,7 +63,8 @@ public final class OwnReplicas {
 
   /** Returns the replica on this node, or null if the read should begin as any other does. */
   @Nullable ReplicaId toTry(MappedPartition partition, Optional<ReplicaId> leader) {
-    if (partition.replicas().size() != 3 || !environment.routes().isHere(partition)) {
+    // An even number usually means a move, whose new replica may still be catching up.
+    if (partition.replicas().size() % 2 == 0 || !environment.routes().isHere(partition)) {
       return null;
     }
     ReplicaId own = environment.routes().nearest(partition);
@@ -81,7 +84,7 @@ public final class OwnReplicas {
       (isHere ? known.here : known.elsewhere).add(askedAt, now);
       long ofLeader =
           now - known.elsewhere.sampledAt < MEMORY_OF_LEADER ? known.elsewhere.nanos : 0;
-      if (isHere && Math.min(now - askedAt, known.here.nanos) > Math.max(slow, ofLeader)) {
+      if (isHere && Math.min(now - askedAt, known.here.nanos) > Math.max(slow, 2 * ofLeader)) {
         known.slowUntil = now + MEMORY;
       }
     }
