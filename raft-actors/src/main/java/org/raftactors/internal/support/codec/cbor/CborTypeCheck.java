@@ -3,6 +3,7 @@ package org.raftactors.internal.support.codec.cbor;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -150,7 +151,15 @@ public final class CborTypeCheck {
             .flatMap(elements -> elements)
             .flatMap(element -> Stream.of(element.getDeclaredAnnotations()))
             .noneMatch(CborTypeCheck::isOfJackson)
-        && Stream.of(type.getInterfaces()).allMatch(CborTypeCheck::isBare);
+        && Stream.of(type.getInterfaces()).allMatch(it -> !mayChooseForm(it) && isBare(it));
+  }
+
+  /** Jackson writes a record that is a map's entry, for example, in the form of that interface. */
+  private static boolean mayChooseForm(Class<?> implemented) {
+    return implemented != Comparable.class
+        && implemented != Serializable.class
+        && (ClassUtil.isJDKClass(implemented)
+            || implemented.getName().startsWith("com.fasterxml."));
   }
 
   private static boolean isOfJackson(Annotation annotation) {

@@ -72,6 +72,26 @@ class PlainCopyTest {
 
   record Mutable(Deque<String> texts) implements Result {}
 
+  /** Jackson writes this as a map, which it cannot read as a record. */
+  record Pair(String left, String right) implements Map.Entry<String, String> {
+    @Override
+    public String getKey() {
+      return left;
+    }
+
+    @Override
+    public String getValue() {
+      return right;
+    }
+
+    @Override
+    public String setValue(String value) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  record Pairs(List<Pair> pairs) implements Result {}
+
   private static final Line LINE = new Line("\u00fc\ud83d\ude00", Long.MIN_VALUE, Kind.DEBIT);
 
   private final CborCodec<Result> codec = CborCodec.forJava(Result.class);
@@ -164,6 +184,7 @@ class PlainCopyTest {
     assertThat(copyOf(new Doubling(1), 1 << 20)).isNull();
     assertThat(copyOf(new Doubling(Long.MAX_VALUE / 2), 1 << 20)).isNull();
     assertThat(copyOf(new Named(Collections.singletonMap(null, LINE), Map.of()), 1 << 20)).isNull();
+    assertThat(copyOf(new Pairs(List.of(new Pair("a", "b"))), 1 << 20)).isNull();
     var half = new Line("\ud83d", 0, Kind.DEBIT);
     assertThat(copyOf(new Lines(List.of(LINE, half), 1), 1 << 20)).isNull();
   }
