@@ -1,7 +1,6 @@
 package org.raftactors.state;
 
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Objects;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.state.internal.views.Entries;
@@ -112,11 +111,7 @@ public final class Search {
    */
   public Search page(String token) {
     Objects.requireNonNull(token, "the page token is null, but that of the first page is empty");
-    try {
-      return new Search(fixed, range, limit, Base64.getUrlDecoder().decode(token));
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the page token must be the 'next' of an earlier page", e);
-    }
+    return new Search(fixed, range, limit, token.isEmpty() ? ALL.last : Entries.ofToken(token));
   }
 
   /** {@return the names of the entries that remain} */

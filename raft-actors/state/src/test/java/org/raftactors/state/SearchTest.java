@@ -158,7 +158,9 @@ class SearchTest {
         .isThrownBy(() -> Term.of(Double.NaN))
         .withMessageContaining("finite");
     assertThatIllegalArgumentException().isThrownBy(() -> Search.all().limit(0));
-    assertThatIllegalArgumentException().isThrownBy(() -> Search.all().page("?"));
+    for (String token : List.of("?", "null", "10")) {
+      assertThatIllegalArgumentException().isThrownBy(() -> Search.all().page(token));
+    }
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RaftView.of("a b", "", String.class, text -> List.of()));
   }

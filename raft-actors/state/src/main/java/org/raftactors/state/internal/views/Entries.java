@@ -139,6 +139,18 @@ public final class Entries {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(entry);
   }
 
+  /** Returns the entry of a page's token, or throws if no entry has that token. */
+  public static byte[] ofToken(String token) {
+    String rule = "the page token must be the 'next' of an earlier page";
+    try {
+      byte[] entry = Base64.getUrlDecoder().decode(token);
+      var unused = after(END, entry, after(0, entry, 0));
+      return entry;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException(rule, e);
+    }
+  }
+
   /** Returns what a row adds to the size of its view, which is nothing without terms. */
   public static long weight(byte[] place, byte[] terms, int valueSize) {
     long weight = terms.length == 0 ? 0 : place.length + 2L * terms.length;
