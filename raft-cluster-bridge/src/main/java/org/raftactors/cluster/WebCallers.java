@@ -71,9 +71,7 @@ public final class WebCallers<C, Q, R> {
   private static final Duration USUAL_WAIT = Duration.ofMillis(250);
   private static final WebReply REUSED =
       WebReply.of(
-          422,
-          "This Idempotency-Key was used for another request, or with another header"
-              + " Authorization.");
+          422, "This Idempotency-Key was used for another request, or with other credentials.");
   private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
   private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
   private static final WebReply NO_OUTCOME =

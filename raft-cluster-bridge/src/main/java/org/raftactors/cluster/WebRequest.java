@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.core.once.Id;
 
@@ -73,7 +75,7 @@ public class WebRequest {
   /**
    * Names the authenticated caller, so that its ids are separate from those of other callers. Call
    * this before a write or {@link #id}. Without a name, all callers share their ids, and a retry
-   * must repeat the header {@code Authorization}.
+   * must repeat the headers {@code Authorization} and {@code X-API-Key}.
    *
    * @param name the same in every retry, such as the number of a customer, and so never a token
    * @return this request
@@ -157,6 +159,13 @@ public class WebRequest {
   /** Returns the name of the caller, which is empty if there is none. */
   String caller() {
     return caller;
+  }
+
+  /** Returns what may identify a caller that has no name. A partition keeps a hash of this text. */
+  String credentials() {
+    return Stream.of("Authorization", "X-API-Key")
+        .flatMap(name -> header(name).stream())
+        .collect(Collectors.joining("\n"));
   }
 
   /** Notes that a write begins. Only a committed write reaches the returned function. */

@@ -70,8 +70,8 @@ final class WebWrite<C, R> {
       String id = ids.get(WITH_CALLER);
       this.own = Fingerprints.ofCaller(hash(id), hash(ofContent + " " + id));
     } else { // Other credentials may be those of another caller, or renewed ones of the same.
-      this.own =
-          request.header("Authorization").map(it -> hash(ofContent + " " + it)).orElse(ofContent);
+      String credentials = request.credentials();
+      this.own = credentials.isEmpty() ? ofContent : hash(ofContent + " " + credentials);
     }
   }
 

@@ -115,7 +115,11 @@ final class Requests {
   /** The server reuses its request after the answer, so later steps must not read from it. */
   private static Map<String, @Nullable String> headers(HttpServletRequest servlet) {
     Map<String, @Nullable String> headers = new HashMap<>();
-    headers.put("Authorization", servlet.getHeader("Authorization"));
+    // A session may identify the caller, although only the application knows that caller's name.
+    String authorization = servlet.getHeader("Authorization");
+    headers.put(
+        "Authorization", authorization != null ? authorization : servlet.getRequestedSessionId());
+    headers.put("X-API-Key", servlet.getHeader("X-API-Key"));
     headers.put("Request-Timeout-Ms", servlet.getHeader("Request-Timeout-Ms"));
     headers.put("Idempotency-Until", servlet.getHeader("Idempotency-Until"));
     String first = servlet.getHeader(ID);

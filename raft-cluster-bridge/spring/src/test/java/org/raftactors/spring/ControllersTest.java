@@ -87,11 +87,15 @@ class ControllersTest {
         .contains("request-expired", "has passed");
   }
 
-  @Test
-  void id_isNotShared_betweenTheCredentialsOfUnnamedCallers() {
-    String one = add("tokens", 1);
-    assertThat(answer("/add", one, ID, "1", "Authorization", "ann")).startsWith("200 ");
-    assertThat(answer("/add", one, ID, "1", "Authorization", "bob")).startsWith("422 ");
+  @ParameterizedTest
+  @CsvSource({"Authorization, Bearer", "x-api-key, key", "Cookie, JSESSIONID="})
+  void id_isNotShared_betweenTheCredentialsOfUnnamedCallers(String header, String prefix) {
+    String one = add("tokens " + header, 1);
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThat(answer("/add", one, ID, "1", header, prefix + "ann", "Cookie", "seen=" + attempt))
+          .isEqualTo("200 {\"sum\":1}");
+      assertThat(answer("/add", one, ID, "1", header, prefix + "bob")).startsWith("422 ");
+    }
   }
 
   @Test
