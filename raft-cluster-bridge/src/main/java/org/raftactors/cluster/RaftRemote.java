@@ -73,8 +73,8 @@ import org.slf4j.LoggerFactory;
  * #whenReplaced}. Thread-safe.
  *
  * <p>If a node hears nothing from a running client for six hours, Pekko's remoting quarantines the
- * client, whose log then says "quarantined this node". Restart that client. A node also remembers
- * each client's address for about seven hours, so give fixed ports to clients that live for only
+ * client. If most nodes have done so, the client stops in the same way. A node also remembers each
+ * client's address for about seven hours, so give fixed ports to clients that live for only
  * seconds.
  */
 public final class RaftRemote implements Extension {
@@ -158,12 +158,11 @@ public final class RaftRemote implements Extension {
 
   private void onReplaced(String reason) {
     LOG.error(
-        "all Raft clients of this process have stopped: {}. Restart the process to use the other"
-            + " cluster{}",
+        "all Raft clients of this process have stopped: {}. Restart the process{}",
         reason,
         settings.clusterId().isEmpty()
             ? ""
-            : ", after changing raft-actors.remote.cluster-id if that cluster has another id");
+            : ", after changing raft-actors.remote.cluster-id if the cluster now has another id");
     if (settings.shutDownAtOtherCluster() && !Internals.isTerminating(system)) {
       var unused = CoordinatedShutdown.get(system).runAll(new OtherCluster(reason));
     }
@@ -350,6 +349,9 @@ public final class RaftRemote implements Extension {
    * <p>A client of the replicated journal also stops if it was in the Pekko cluster of the nodes,
    * and they have formed a new Pekko cluster without it. Its requests wait while no node confirms
    * that they still share a Pekko cluster. Any other client only logs a warning.
+   *
+   * <p>A client outside the Pekko cluster of the nodes also stops if a quarantine of remoting
+   * separates it from most nodes, as after six hours of silence.
    *
    * @return completes with a sentence that gives the reason; never fails
    */

@@ -17,9 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 
@@ -110,6 +112,41 @@ class RemoteLinkScenariosTest {
 
     assertThat(writes).allMatch(it -> it.getNow(null) instanceof ProposalResult.Committed);
     assertThat(cluster.appliedTo("k")).isEqualTo(applied + writes.size() + 3 * 8);
+  }
+
+  /** Remoting quarantines a process after six hours of silence, on either side or on both. */
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "client", "both"})
+  void client_ends_onceAQuarantineSeparatesItFromMostNodes(String by) {
+    warm();
+    quarantine(0, by);
+    cluster.pass(60);
+    assertThat(client.shutdownReason()).isEmpty();
+    assertThat(cluster.await(writeOnce(), 60)).isInstanceOf(ProposalResult.Committed.class);
+
+    // The next process of a node is not affected.
+    Machine first = cluster.site.machines().getFirst();
+    first.stop();
+    cluster.pass(20);
+    first.start();
+    cluster.pass(60);
+    quarantine(1, by);
+    cluster.pass(60);
+    assertThat(client.shutdownReason()).isEmpty();
+
+    quarantine(2, by);
+    cluster.pass(60);
+    assertThat(client.shutdownReason()).containsInstanceOf(RaftRemote.OtherCluster.class);
+  }
+
+  private void quarantine(int node, String by) {
+    Endpoint ofNode = cluster.site.machines().get(node).process().endpoint();
+    if (!by.equals("client")) {
+      ofNode.quarantine(client.endpoint().address(), client.endpoint().uid(), false);
+    }
+    if (!by.equals("node")) {
+      client.endpoint().quarantine(ofNode.address(), ofNode.uid(), false);
+    }
   }
 
   private void warm() {

@@ -119,6 +119,10 @@ public final class RemoteProcess implements Caller {
         .flatMap(running -> CoordinatedShutdown.get(running).getShutdownReason());
   }
 
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
   public RaftRemote remote() {
     return RaftRemote.get(system());
   }

@@ -82,6 +82,7 @@ final class Contacts {
     private long session;
     private long identifiedIn = Integer.MIN_VALUE;
     private int ignoredProbes;
+    private boolean isQuarantined;
 
     Contact(long since) {
       this.since = since;
@@ -192,6 +193,7 @@ final class Contacts {
     contact.heard = heard;
     contact.heardIn = round;
     contact.ignoredProbes = 0;
+    contact.isQuarantined = false;
     if (isOwn(contact)) {
       recovered = heard.lineage().size() > 1;
       ownHeardIn = round;
@@ -206,6 +208,21 @@ final class Contacts {
       contact.identifiedIn = round;
       contact.ignoredProbes += isSilent(contact) ? 1 : 0;
     }
+  }
+
+  /** Notes that remoting drops all messages between this process and the one at an address. */
+  void quarantined(Place place) {
+    Contact contact = contacts.get(place);
+    if (contact != null) {
+      contact.isQuarantined = true;
+    }
+  }
+
+  /** Tells whether most nodes will not answer this process until they restart. */
+  boolean isShutOut(ClusterMap map) {
+    var all = ways(map).values().stream().map(way -> contacts.get(way.place())).toList();
+    return all.stream().filter(it -> it != null && it.isQuarantined && isSilent(it)).count()
+        > all.size() / 2;
   }
 
   /** Tells whether an address has not answered the last probes. */

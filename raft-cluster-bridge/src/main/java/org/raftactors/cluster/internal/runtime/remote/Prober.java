@@ -17,6 +17,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.internal.map.discovery.ContactPoints;
@@ -86,6 +89,10 @@ final class Prober extends AbstractBehavior<Object> {
       "the nodes have formed a new Pekko cluster, and have left this client behind in the old"
           + " Pekko cluster, where singletons, shards and projections would run a second time";
 
+  private static final String SHUT_OUT =
+      "Pekko's remoting has put a quarantine between this client and most nodes, as it does after"
+          + " six hours of silence, and only a new process can reach them again";
+
   /** The least time between early probes. */
   private static final Duration REST = Duration.ofMillis(25);
 
@@ -129,6 +136,9 @@ final class Prober extends AbstractBehavior<Object> {
     this.sampledAt = process.nanoTime();
     this.shared = NodeEnvironment.hasMembership(context.getSystem()) ? watchPekkoCluster() : null;
     context.spawn(NameWatch.create(routes::addresses), "names", OwnActors.CHILD);
+    var events = context.getSystem().classicSystem().eventStream();
+    events.subscribe(Adapter.toClassic(self), QuarantinedEvent.class);
+    events.subscribe(Adapter.toClassic(self), ThisActorSystemQuarantinedEvent.class);
     timers.startTimerWithFixedDelay(Signal.ROUND, settings.probeInterval());
     context.getSelf().tell(Signal.ROUND);
   }
@@ -160,6 +170,11 @@ final class Prober extends AbstractBehavior<Object> {
         .onMessage(Introduction.class, heard -> handle(heard, this::onIntroduction))
         .onMessage(MapMessage.Part.class, part -> handle(part, this::onPart))
         .onMessage(ActorIdentity.class, identity -> handle(identity, this::onIdentity))
+        .onMessage(
+            QuarantinedEvent.class, event -> handle(event.uniqueAddress(), this::onQuarantine))
+        .onMessage(
+            ThisActorSystemQuarantinedEvent.class,
+            event -> handle(event.remoteAddress(), this::onQuarantine))
         .build();
   }
 
@@ -187,6 +202,9 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void nextRound() {
     contacts.replacement().ifPresent(listener::replaced);
+    if (contacts.isShutOut(routes.map())) {
+      listener.replaced(SHUT_OUT);
+    }
     checkPekkoCluster();
     logProblems();
     reportLoad();
@@ -256,6 +274,13 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void onIdentity(ActorIdentity identity) {
     identity.getActorRef().ifPresent(node -> contacts.identified(placeOf(node.path().address())));
+  }
+
+  /** Within one Pekko cluster, a quarantine follows the removal of a member, which then ends. */
+  private void onQuarantine(UniqueAddress other) {
+    if (shared == null || !shared.wasShared()) {
+      contacts.quarantined(placeOf(other.address()));
+    }
   }
 
   private static Place placeOf(Address address) {

@@ -88,6 +88,10 @@ final class SharedCluster {
         .reduce(atLeast, (one, other) -> other - one > 0 ? other : one);
   }
 
+  boolean wasShared() {
+    return wasShared;
+  }
+
   /** Tells whether the client can be sure that it has not been left behind. */
   boolean isConfirmed(long now) {
     return !wasShared || confirmedUntil - now > 0;
