@@ -3,13 +3,11 @@ package org.raftactors.internal.commands.snapshot;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.monitoring.LogText;
 
 /** Reads the failures of taking a snapshot. */
 public final class TakerFailures {
-
-  /** Chains of causes are short; this ends a cycle. */
-  private static final int MAX_DEPTH = 20;
 
   private TakerFailures() {}
 
@@ -37,13 +35,7 @@ public final class TakerFailures {
 
   /** Finds the reason of a {@link SnapshotPostponed}, which a view may have wrapped; else null. */
   static @Nullable String postponement(@Nullable Throwable failure) {
-    Throwable cause = failure;
-    for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-      if (cause instanceof SnapshotPostponed) {
-        return cause.getMessage();
-      }
-      cause = cause.getCause();
-    }
-    return null;
+    Throwable postponed = ApplicationFailures.find(failure, SnapshotPostponed.class);
+    return postponed == null ? null : postponed.getMessage();
   }
 }

@@ -39,10 +39,16 @@ public final class ApplicationFailures {
    * @return null if neither that exception nor one of its causes is a {@link StorageFailure}
    */
   public static @Nullable StorageFailure storageFailureIn(@Nullable Throwable thrown) {
-    Throwable cause = thrown;
+    StorageFailure failure = find(thrown, StorageFailure.class);
+    return failure == null ? null : LogText.redactCause(failure);
+  }
+
+  /** Returns the first exception of a type among a failure and its causes, or else null. */
+  public static <T> @Nullable T find(@Nullable Throwable failure, Class<T> type) {
+    Throwable cause = failure;
     for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-      if (cause instanceof StorageFailure failure) {
-        return LogText.redactCause(failure);
+      if (type.isInstance(cause)) {
+        return type.cast(cause);
       }
       cause = cause.getCause();
     }
@@ -56,14 +62,8 @@ public final class ApplicationFailures {
    * @return the code of the first such exception among the failure and its causes
    */
   public static Optional<FailureCode> codeIn(Throwable thrown) {
-    Throwable cause = thrown;
-    for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
-      if (cause instanceof FailureCode.Carrier carrier) {
-        return Optional.of(carrier.code());
-      }
-      cause = cause.getCause();
-    }
-    return Optional.empty();
+    return Optional.ofNullable(find(thrown, FailureCode.Carrier.class))
+        .map(FailureCode.Carrier::code);
   }
 
   /**

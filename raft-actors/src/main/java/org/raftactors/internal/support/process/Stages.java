@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Internal, and not part of the API. Keeps the stages that Pekko returns off the common pool. */
@@ -34,6 +35,15 @@ public final class Stages {
             },
             executor);
     return copy;
+  }
+
+  /** Cancels a stage of the application. One that cannot be cancelled goes on until it ends. */
+  public static void cancel(CompletionStage<?> stage) {
+    try {
+      (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
+    } catch (UnsupportedOperationException cannotBeCancelled) {
+      // The caller discards its outcome.
+    }
   }
 
   /** Returns the failure of a stage without the wrapper that a dependent stage puts around it. */

@@ -1,10 +1,9 @@
 package org.raftactors.testkit.internal.actors;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 import org.raftactors.internal.actor.StorageStalled;
+import org.raftactors.internal.support.monitoring.ApplicationFailures;
 
 /** Tells the crashes of replicas that a fault explains from those that must be bugs. */
 final class CrashCause {
@@ -39,16 +38,12 @@ final class CrashCause {
 
   /** Tells if entries could not be read back. That may end a start, but no running replica. */
   static boolean isFailedReadBack(@Nullable Throwable crash) {
-    return Stream.iterate(crash, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_DEPTH)
-        .anyMatch(SimulatedReadJournal.ReadFailure.class::isInstance);
+    return ApplicationFailures.find(crash, SimulatedReadJournal.ReadFailure.class) != null;
   }
 
   /** Tells if the storage of a state machine has failed. */
   static boolean isStorageFailure(@Nullable Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_DEPTH)
-        .anyMatch(StorageFailure.class::isInstance);
+    return ApplicationFailures.find(thrown, StorageFailure.class) != null;
   }
 
   static String stackTrace(@Nullable Throwable crash) {

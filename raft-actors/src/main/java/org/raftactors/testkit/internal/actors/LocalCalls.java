@@ -12,7 +12,6 @@ import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -20,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.commands.calls.PendingCall;
 import org.raftactors.internal.commands.calls.StoredCall;
 import org.raftactors.internal.core.post.Letter;
+import org.raftactors.internal.support.process.Stages;
 
 /**
  * Attempts the calls of a {@link LocalPartition} for a unit test, in the order in which they were
@@ -162,15 +162,7 @@ public final class LocalCalls {
     }
     if (late != null) {
       lastFailure = new TimeoutException("the handler's stage has not completed in time");
-      cancel(late);
-    }
-  }
-
-  private static void cancel(CompletionStage<?> stage) {
-    try {
-      (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
-    } catch (UnsupportedOperationException cannotBeCancelled) {
-      // As on a node, it goes on, and its outcome is discarded.
+      Stages.cancel(late);
     }
   }
 

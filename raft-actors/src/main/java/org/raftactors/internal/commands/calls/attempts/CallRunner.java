@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -265,7 +264,7 @@ final class CallRunner {
     boolean isLate;
     synchronized (this) {
       job.interruption = null;
-      job.cancellation = () -> cancel(returned);
+      job.cancellation = () -> Stages.cancel(returned);
       isLate = job.hasTimedOut;
       abandonedThreads -= job.isAbandoned ? 1 : 0;
     }
@@ -280,15 +279,7 @@ final class CallRunner {
       end(job, span, null, e);
     }
     if (isLate) {
-      cancel(stage);
-    }
-  }
-
-  private static void cancel(CompletionStage<?> stage) {
-    try {
-      (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
-    } catch (UnsupportedOperationException cannotBeCancelled) {
-      // It keeps its place until it ends.
+      Stages.cancel(stage);
     }
   }
 
