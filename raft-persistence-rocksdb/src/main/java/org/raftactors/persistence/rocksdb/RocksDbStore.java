@@ -91,20 +91,8 @@ public interface RocksDbStore {
   }
 
   /**
-   * Tells whether events were ever written under a persistence id, also if all of them have been
-   * deleted since, unless it was forgotten. Reads one key: not for an actor's thread.
-   *
-   * @param persistenceId persistence id of the events
-   * @return true if there is a journal of it
-   * @throws RocksDbStoreException if the store is not open, or the key cannot be read
-   */
-  default boolean hasJournal(String persistenceId) {
-    throw new UnsupportedOperationException("this store does not tell");
-  }
-
-  /**
-   * Finds journals by the beginning of their persistence ids, as {@link #hasJournal} does one by
-   * one. Blocks: not for an actor's thread.
+   * Finds journals by the beginning of their persistence ids, also those whose events have all been
+   * deleted, unless they were forgotten. Blocks: not for an actor's thread.
    *
    * @param prefix beginning of the persistence ids
    * @return their persistence ids, in order

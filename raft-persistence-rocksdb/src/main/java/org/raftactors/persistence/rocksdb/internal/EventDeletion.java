@@ -18,28 +18,15 @@ final class EventDeletion extends StoreTask<Void> {
 
   @Override
   void stage(WriterSession session) throws RocksDBException {
-    prepare(session, session.state(persistenceId), toSequenceNr).stage(session);
+    stage(session, session.state(persistenceId), toSequenceNr);
   }
 
-  /** Reads what it needs, which can fail; changes nothing. */
-  static Prepared prepare(WriterSession session, PersistenceIdState state, long toSequenceNr) {
+  /** Reads before it changes anything, so a failed read leaves the session as it was. */
+  static void stage(WriterSession session, PersistenceIdState state, long toSequenceNr)
+      throws RocksDBException {
     long to = Math.min(toSequenceNr, state.highest);
-    return to <= state.deletedTo
-        ? new Prepared(state, state.deletedTo, state.anchor)
-        : new Prepared(state, to, session.checksum(state, to));
-  }
-
-  /**
-   * A deletion that nothing speaks against.
-   *
-   * @param anchor the checksum of the last event to delete
-   */
-  record Prepared(PersistenceIdState state, long to, int anchor) {
-
-    void stage(WriterSession session) throws RocksDBException {
-      if (to <= state.deletedTo) {
-        return;
-      }
+    if (to > state.deletedTo) {
+      int anchor = session.checksum(state, to);
       session.deleteEvents(state.id, state.deletedTo + 1, to);
       state.deletedTo = to;
       state.anchor = anchor;

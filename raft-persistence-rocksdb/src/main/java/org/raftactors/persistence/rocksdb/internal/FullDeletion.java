@@ -23,7 +23,7 @@ final class FullDeletion extends StoreTask<Void> {
     }
     PersistenceIdState state = session.state(persistenceId);
     if (state.id != 0) {
-      EventDeletion.prepare(session, state, Long.MAX_VALUE).stage(session);
+      EventDeletion.stage(session, state, Long.MAX_VALUE);
       SnapshotDeletion.all(persistenceId).stage(session);
     }
   }

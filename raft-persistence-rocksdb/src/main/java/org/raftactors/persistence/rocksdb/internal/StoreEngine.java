@@ -269,13 +269,6 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
   }
 
   @Override
-  public boolean hasJournal(String persistenceId) {
-    return read(
-        "whether persistence id " + persistenceId + " has a journal",
-        db -> JournalNames.has(db, persistenceId));
-  }
-
-  @Override
   public List<String> journals(String prefix) {
     return read("the journals of " + prefix, db -> JournalNames.read(db, prefix));
   }

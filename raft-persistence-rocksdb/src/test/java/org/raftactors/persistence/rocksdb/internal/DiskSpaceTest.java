@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 
@@ -51,14 +50,13 @@ class DiskSpaceTest {
     Random random = new Random(7);
     String[] texts = IntStream.range(0, BATCH).mapToObj(i -> text(random)).toArray(String[]::new);
     try (TestStore store = new TestStore(directory, SMALL)) {
-      RocksDbCleanup cleanup = new RocksDbCleanup(store.system);
       for (int round = 0; round < ROUNDS; round++) {
         writeRound(store, round, texts);
         Map<String, Long> deletions = new HashMap<>();
         for (int id = 0; id < JOURNALS; id++) {
           deletions.put("p" + id, (long) (round + 1) * BATCH - KEPT);
         }
-        TestSystems.await(cleanup.compactEvents(deletions));
+        store.deleteEventsTo(deletions);
         await().atMost(TestSystems.CEILING).until(() -> TestStore.size(directory) < BOUND);
       }
       long written = store.engine.counters().bytes();
@@ -69,43 +67,6 @@ class DiskSpaceTest {
     try (TestStore store = new TestStore(directory, SMALL)) {
       assertThat(store.highest("p5")).isEqualTo(BATCH * ROUNDS);
       assertThat(store.replay("p5")).hasSize(KEPT);
-    }
-  }
-
-  @Test
-  void compaction_neverRemovesTheNewestEvent() {
-    try (TestStore store = new TestStore(directory)) {
-      store.written("p", "w", 1, "a", "b", "c");
-      store.written("q", "w", 1, "only");
-      RocksDbCleanup cleanup = new RocksDbCleanup(store.system);
-      TestSystems.await(
-          cleanup.compactEvents(Map.of("p", Long.MAX_VALUE, "q", 1L, "never-seen", 5L)));
-      assertThat(store.replay("p")).containsExactly("c");
-      assertThat(store.replay("q")).containsExactly("only");
-      TestSystems.await(cleanup.compactEvents(Map.of("p", Long.MIN_VALUE)));
-      assertThat(store.replay("p")).containsExactly("c");
-      assertThat(store.highest("p")).isEqualTo(3);
-    }
-  }
-
-  @Test
-  void compaction_continues_afterADamagedJournal() {
-    try (TestStore store = new TestStore(directory)) {
-      Map<String, Long> deletions = new HashMap<>();
-      for (int id = 1; id <= 100; id++) {
-        store.written("p" + id, "w", 1, "a", "b", "c");
-        deletions.put("p" + id, 2L);
-      }
-      store.lose(50, 2);
-      CompletableFuture<?> compacted =
-          new RocksDbCleanup(store.system).compactEvents(deletions).toCompletableFuture();
-      WriteOrderTest.assertRefused(compacted, Reason.CORRUPTED);
-      assertThat(store.engine.damages()).containsOnlyKeys("p50");
-      for (int id = 1; id <= 100; id++) {
-        if (id != 50) {
-          assertThat(store.replay("p" + id)).containsExactly("c");
-        }
-      }
     }
   }
 

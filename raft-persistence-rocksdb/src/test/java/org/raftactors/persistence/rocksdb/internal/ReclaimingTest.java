@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
-import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.TestSystems;
 
 /**
@@ -46,13 +45,12 @@ class ReclaimingTest {
       }
       store.flush();
       long before = TestStore.size(directory);
-      RocksDbCleanup cleanup = new RocksDbCleanup(store.system);
       for (int round = 1; round <= ROUNDS; round++) {
-        TestSystems.await(cleanup.compactEvents(to(round)));
+        store.deleteEventsTo(to(round));
         TestSystems.await(store.engine.reclaimer().settled());
       }
       assertThat(store.engine.counters().reclaims()).isZero();
-      TestSystems.await(cleanup.compactEvents(to(EVENTS - 1)));
+      store.deleteEventsTo(to(EVENTS - 1));
       await().atMost(TestSystems.CEILING).until(() -> TestStore.size(directory) < before / 4);
     }
   }

@@ -304,7 +304,6 @@ class SegmentStoreTest {
     int rounds = 60;
     long peak = 0;
     try (TestStore store = new TestStore(directory(), settings)) {
-      RocksDbCleanup cleanup = new RocksDbCleanup(store.system);
       for (int round = 1; round <= rounds; round++) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         Map<String, Long> deletions = new HashMap<>();
@@ -316,7 +315,7 @@ class SegmentStoreTest {
           }
         }
         writes.forEach(TestSystems::await);
-        TestSystems.await(cleanup.compactEvents(deletions));
+        store.deleteEventsTo(deletions);
         assertHolds(store, "p1", 1, Math.min(round, 2));
         assertHolds(store, "p" + 2 * (round % 20), Math.max(1, round - 2), round);
         await()

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.PersistentRepr$;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -345,5 +347,14 @@ final class TestStore implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Deletes the events of several persistence ids at once, and waits for all of them. */
+  public void deleteEventsTo(Map<String, Long> toSequenceNrs) {
+    RocksDbCleanup cleanup = new RocksDbCleanup(system);
+    toSequenceNrs.entrySet().stream()
+        .map(each -> cleanup.deleteEventsTo(each.getKey(), each.getValue()))
+        .toList()
+        .forEach(TestSystems::await);
   }
 }

@@ -159,11 +159,6 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
   }
 
   @Override
-  public boolean hasJournal(String persistenceId) {
-    return locked(() -> contents().highestSequenceNr(persistenceId) > 0);
-  }
-
-  @Override
   public List<String> journals(String prefix) {
     return locked(() -> contents().journals(prefix));
   }

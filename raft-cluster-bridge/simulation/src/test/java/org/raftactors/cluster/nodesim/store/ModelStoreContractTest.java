@@ -64,8 +64,7 @@ class ModelStoreContractTest extends StoreContract {
       case 10 -> "query " + user.query(id, some, random.nextInt(20));
       case 11 -> "forget " + (some < 4 ? done(user.cleanup().forget(id)) : "nothing");
       case 12 -> "forgotten " + done(user.cleanup().forgotten(id)).isPresent();
-      default ->
-          "ids " + user.persistenceIds() + user.store().journals("p") + user.store().hasJournal(id);
+      default -> "ids " + user.persistenceIds() + user.store().journals("p");
     };
   }
 }

@@ -118,7 +118,7 @@ abstract class StoreContract {
       assertThat(done(user.cleanup().forgotten("a"))).isEmpty();
 
       done(user.cleanup().forget("a"));
-      assertThat(user.store().hasJournal("a")).isFalse();
+      assertThat(user.store().journals("a")).doesNotContain("a");
       assertThat(user.loadSnapshot("a", 9)).isEqualTo("none");
       assertThat(user.write("a", "w", 1, "anew")).isEqualTo(OK);
       assertThat(done(user.cleanup().forgotten("a"))).isPresent();
@@ -331,7 +331,7 @@ abstract class StoreContract {
       assertThat(user.store().pressure()).isEqualTo(StorePressure.FULL);
       assertThat(user.store().verdict().kind()).isEqualTo(Kind.UNKNOWN);
       assertThat(user.recover("a")).isEqualTo("NO_SPACE");
-      assertFails(() -> user.store().hasJournal("a"), Reason.NO_SPACE);
+      assertFails(() -> user.store().journals("a"), Reason.NO_SPACE);
       assertThat(user.batch()).isEqualTo(1);
 
       kind.freeBytes(user, 100 * MIB);

@@ -15,12 +15,6 @@ public final class JournalNames {
 
   private JournalNames() {}
 
-  public static boolean has(Database database, String persistenceId)
-      throws RocksDBException, DamagedRecordException {
-    IdEntry entry = MetaTable.entry(database, persistenceId);
-    return entry != null && entry.journaled();
-  }
-
   public static List<String> read(Database database, String prefix)
       throws RocksDBException, DamagedRecordException {
     byte[] from = StoreKeys.persistenceId(prefix);
