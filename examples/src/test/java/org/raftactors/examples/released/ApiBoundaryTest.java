@@ -47,8 +47,7 @@ class ApiBoundaryTest {
           "persistence.rocksdb.journal.RocksDbJournal",
           "persistence.rocksdb.query.RocksDbReadJournalProvider",
           "persistence.rocksdb.snapshot.RocksDbSnapshotStore",
-          "spring.RaftAutoConfiguration",
-          "testkit.InMemorySnapshots");
+          "spring.RaftAutoConfiguration");
 
   private static final List<Source> SOURCES = ApiList.sources();
   private static final List<Source> PUBLIC_TYPES = ApiList.publicTypes();

@@ -16,7 +16,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
-import org.raftactors.testkit.InMemorySnapshots;
+import org.raftactors.fixtures.InMemorySnapshots;
 
 /**
  * Real replicas that snapshot often: their journals stay short, and whoever lacks much gets a

@@ -17,8 +17,8 @@ import org.raftactors.PartitionStatus.State;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.InMemorySnapshots;
 import org.raftactors.internal.core.write.Written;
-import org.raftactors.testkit.InMemorySnapshots;
 
 /** A replica that has left is whole or ended, never an empty one that could vote once more. */
 class EndedReplicasTest {

@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.fixtures.InMemorySnapshots;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.SnapshotStoreFactory;
-import org.raftactors.testkit.InMemorySnapshots;
 
 /** Snapshots in memory that one replica cannot list for a while, once it has received one. */
 public final class FlakySnapshots implements SnapshotStoreFactory {

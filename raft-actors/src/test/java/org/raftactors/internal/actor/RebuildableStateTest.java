@@ -34,6 +34,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
+import org.raftactors.fixtures.InMemorySnapshots;
 import org.raftactors.internal.actor.machine.StartLimiter;
 import org.raftactors.internal.actor.machine.StateMachineFailure;
 import org.raftactors.internal.commands.reshape.MergeSource;
@@ -47,7 +48,6 @@ import org.raftactors.internal.core.reshape.Span;
 import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.monitoring.StateSize;
-import org.raftactors.testkit.InMemorySnapshots;
 
 /** Real replicas with a state whose storage is only a cache, and may fail. */
 @Tag("long")

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.fixtures.InMemorySnapshots;
 import org.raftactors.internal.commands.reshape.MergeSource;
 import org.raftactors.internal.commands.reshape.SourceStaged;
 import org.raftactors.internal.commands.snapshot.ForeignSnapshot;
@@ -24,7 +25,6 @@ import org.raftactors.internal.core.once.Id;
 import org.raftactors.internal.core.reshape.Attachment;
 import org.raftactors.internal.core.reshape.Span;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.testkit.InMemorySnapshots;
 
 /** A merge at real replicas, with a crash behind each step. */
 @Tag("long")

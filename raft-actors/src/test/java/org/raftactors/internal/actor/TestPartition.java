@@ -92,7 +92,7 @@ public final class TestPartition {
       test-read-journal.class = "org.raftactors.internal.actor.TestJournal$Reads"
       raft-actors.partition {
         read-journal-plugin-id = "test-read-journal"
-        snapshot-store = "org.raftactors.testkit.InMemorySnapshots"
+        snapshot-store = "org.raftactors.fixtures.InMemorySnapshots"
         restart-backoff-min = 50ms
         restart-backoff-max = 500ms
         heartbeat-interval = 100ms
