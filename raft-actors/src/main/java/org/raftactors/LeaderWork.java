@@ -62,22 +62,6 @@ public interface LeaderWork {
   }
 
   /**
-   * The same parent, for partitions whose ranges change.
-   *
-   * @param settings give the back-off after a failure
-   * @param replicas selects among the replicas of the actor system, present and future
-   * @param work makes the actors
-   * @return a behavior that makes the actor of each partition anew whose id it is told, also one
-   *     that is done
-   */
-  static Behavior<PartitionId> renewingSupervisor(
-      PartitionSettings settings,
-      BiPredicate<PartitionId, ActorRef<RaftPartition.Command>> replicas,
-      LeaderWork work) {
-    return LeaderWorkers.create(settings, replicas, LeaderWorkers.Draining.NEVER, work);
-  }
-
-  /**
    * The same parent, for partitions that can be merged away or removed. The actor of such a
    * partition is kept while the actor system runs a stream of that partition.
    *

@@ -84,9 +84,4 @@ public final class CoreReads {
   public boolean isStaleFromRest(long now) {
     return replica.sleep.explains(stalenessNanos(now));
   }
-
-  /** {@return the number of reads that wait for a confirmation or for entries to be applied} */
-  public int pending() {
-    return replica.reads.size();
-  }
 }

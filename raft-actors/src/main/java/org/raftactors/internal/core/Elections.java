@@ -1,7 +1,6 @@
 package org.raftactors.internal.core;
 
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -243,11 +242,6 @@ final class Elections {
     if (state.role() == Role.CANDIDATE && response.granted()) {
       count(from);
     }
-  }
-
-  /** Grants of the present candidacy; empty if there is none. */
-  List<ReplicaId> grants() {
-    return state.role() == Role.FOLLOWER || state.isLeader() ? List.of() : tally.grants();
   }
 
   private void count(ReplicaId voter) {

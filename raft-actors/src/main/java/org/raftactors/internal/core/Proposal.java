@@ -38,24 +38,13 @@ public record Proposal(
   }
 
   /**
-   * A proposal that names no generation.
-   *
-   * @param payload the encoded command
-   * @param waiter gets the outcome
-   * @param kind of the entry
-   */
-  public Proposal(Payload payload, Object waiter, EntryKind kind) {
-    this(payload, waiter, kind, Fence.UNFENCED);
-  }
-
-  /**
    * A plain command.
    *
    * @param payload the encoded command
    * @param waiter gets the outcome
    */
   public Proposal(Payload payload, Object waiter) {
-    this(payload, waiter, EntryKind.COMMAND);
+    this(payload, waiter, EntryKind.COMMAND, Fence.UNFENCED);
   }
 
   boolean allows(long timestampMillis) {

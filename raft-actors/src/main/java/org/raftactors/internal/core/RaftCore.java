@@ -440,12 +440,10 @@ public final class RaftCore {
         state.leader() != null && replica.sleep.excuses(state.leader()) ? 0 : state.leaderSilence(),
         state.pipeline.writeAge(state.now()),
         state.caution.lasts(),
-        replica.elections.grants(),
         Optional.ofNullable(replica.transfers.target()),
         replica.proposals.gatheredCount(),
         replica.proposals.uncommittedBytes(),
         replica.proposals.commitWait(),
-        replica.applying.backlogBytes(),
         replica.reads.size(),
         leading == null ? Map.of() : leading.silences(replica.sleep::excuses),
         Optional.of(state.configuration())

@@ -1,6 +1,5 @@
 package org.raftactors.internal.core;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
@@ -15,12 +14,10 @@ import org.raftactors.internal.core.membership.Configuration;
  * @param leaderSilenceNanos time since it heard a leader; 0 if it leads, -1 if unknown
  * @param writeAgeNanos age of the journal write in flight, 0 if there is none
  * @param cautious true while it restricts its votes, since its journal may lack the last write
- * @param grants voters that have granted its present candidacy or pre-vote
  * @param transferTarget the voter to which it is handing leadership over
  * @param queuedProposals commands that were admitted, and wait for the next batch
  * @param uncommittedBytes bytes of these, and of the entries that are not committed
  * @param commitWaitNanos age of a leader's oldest batch that is not committed, 0 if there is none
- * @param applyBacklogBytes bytes in memory that are committed and not applied
  * @param pendingReads linearizable reads that wait
  * @param followerSilenceNanos for each follower of a leader, the time since its last answer or,
  *     without any, since the election
@@ -33,12 +30,10 @@ public record Vitals(
     long leaderSilenceNanos,
     long writeAgeNanos,
     boolean cautious,
-    List<ReplicaId> grants,
     Optional<ReplicaId> transferTarget,
     int queuedProposals,
     long uncommittedBytes,
     long commitWaitNanos,
-    long applyBacklogBytes,
     int pendingReads,
     Map<ReplicaId, Long> followerSilenceNanos,
     Optional<Configuration> uncommittedMembers) {
@@ -52,9 +47,7 @@ public record Vitals(
           -1,
           0,
           false,
-          List.of(),
           Optional.empty(),
-          0,
           0,
           0,
           0,

@@ -1,7 +1,6 @@
 package org.raftactors.internal.core;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.internal.core.membership.Configuration;
@@ -34,9 +33,5 @@ final class VoteTally {
    */
   boolean isWonIn(Configuration configuration) {
     return Quorum.reached(configuration, granted::contains);
-  }
-
-  List<ReplicaId> grants() {
-    return granted.stream().sorted().toList();
   }
 }

@@ -32,9 +32,7 @@ class ReplicaMetersTest {
           0,
           0,
           false,
-          List.of(),
           Optional.empty(),
-          0,
           0,
           0,
           0,
@@ -80,9 +78,7 @@ class ReplicaMetersTest {
             0,
             false);
     meters.update(
-        List.of(
-            new ReplicaSample(
-                status, vitals, 0, 0, Duration.ofMinutes(2).toNanos(), 0, 0, Map.of())));
+        List.of(new ReplicaSample(status, vitals, 0, 0, Duration.ofMinutes(2).toNanos(), 0, 0)));
     return registry.scrape().replace('"', '\'');
   }
 

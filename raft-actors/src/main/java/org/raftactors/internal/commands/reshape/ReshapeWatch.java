@@ -19,13 +19,6 @@ public interface ReshapeWatch {
   ReshapeWatch NONE = new ReshapeWatch() {};
 
   /**
-   * Learns that the state machine is there.
-   *
-   * @param divisible true if it can split and merge
-   */
-  default void started(boolean divisible) {}
-
-  /**
    * Decides whether the child's first snapshot, its seed, is written here. If so, the child must
    * not start before {@link #born} or {@link #passed}.
    *

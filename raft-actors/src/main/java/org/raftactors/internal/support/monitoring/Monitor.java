@@ -57,9 +57,6 @@ public final class Monitor implements Extension {
   private final Set<ReplicaMonitor> active;
   private final RecentEvents events = new RecentEvents(EVENTS_KEPT);
 
-  /** Guarded by {@link #events}. */
-  private long lastEvent;
-
   private volatile String node;
   private final ProcessEnvironment process;
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
@@ -443,7 +440,7 @@ public final class Monitor implements Extension {
       long millis, NodeEvent.Kind kind, Optional<PartitionId> partition, long term, String text) {
     String line = LogText.escape(text);
     synchronized (events) {
-      NodeEvent event = new NodeEvent(++lastEvent, millis, kind, partition, term, line);
+      NodeEvent event = new NodeEvent(millis, kind, partition, term, line);
       events.add(event);
       return event;
     }

@@ -6,7 +6,6 @@ import org.raftactors.PartitionId;
 /**
  * An event that a node has logged. Its text is one line and holds no payload.
  *
- * @param number counts the events of an actor system, from 1
  * @param timeMillis wall clock of the node, in milliseconds since 1970
  * @param kind its kind
  * @param partition empty if it concerns the node
@@ -14,12 +13,7 @@ import org.raftactors.PartitionId;
  * @param text as in the log
  */
 public record NodeEvent(
-    long number,
-    long timeMillis,
-    Kind kind,
-    Optional<PartitionId> partition,
-    long term,
-    String text) {
+    long timeMillis, Kind kind, Optional<PartitionId> partition, long term, String text) {
 
   /** Kinds of events. Later releases add constants. */
   public enum Kind {

@@ -1,9 +1,6 @@
 package org.raftactors.internal.support.monitoring;
 
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -40,7 +37,6 @@ public final class ReplicaMonitor {
   private final SnapshotEffort snapshotEffort = new SnapshotEffort();
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLong leaderChanges = new AtomicLong();
-  private final Map<RejectReason, AtomicLong> rejections = new EnumMap<>(RejectReason.class);
 
   private volatile Published published;
   private volatile long term;
@@ -59,9 +55,6 @@ public final class ReplicaMonitor {
             nanos, (level, text, cause) -> report(level, NodeEvent.Kind.FAILURE, text, cause));
     long now = nanos.getAsLong();
     this.published = new Published(first, FailureCode.NONE, Vitals.NONE, now, now, now);
-    for (RejectReason reason : RejectReason.values()) {
-      rejections.put(reason, new AtomicLong());
-    }
   }
 
   /** {@return the monitor of its node} */
@@ -202,7 +195,7 @@ public final class ReplicaMonitor {
    * @param requests their number
    */
   public void rejected(RejectReason reason, int requests) {
-    Objects.requireNonNull(rejections.get(reason)).addAndGet(requests);
+
     node.rejected(reason, requests);
   }
 
@@ -250,8 +243,7 @@ public final class ReplicaMonitor {
   ReplicaSample sample() {
     Published last = published;
     long now = nanos.getAsLong();
-    Map<RejectReason, Long> rejected = new EnumMap<>(RejectReason.class);
-    rejections.forEach((reason, count) -> rejected.put(reason, count.get()));
+
     return new ReplicaSample(
         last.status(),
         last.vitals(),
@@ -259,7 +251,6 @@ public final class ReplicaMonitor {
         lacksLeader(last.status()) ? now - last.leaderlessSince() : 0,
         now - last.idleSince(),
         elections.get(),
-        leaderChanges.get(),
-        rejected);
+        leaderChanges.get());
   }
 }

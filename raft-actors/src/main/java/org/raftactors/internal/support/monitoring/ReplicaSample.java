@@ -1,8 +1,6 @@
 package org.raftactors.internal.support.monitoring;
 
-import java.util.Map;
 import org.raftactors.PartitionStatus;
-import org.raftactors.RejectReason;
 import org.raftactors.internal.core.Vitals;
 
 /**
@@ -18,7 +16,6 @@ import org.raftactors.internal.core.Vitals;
  * @param idleNanos time since the end of its log last moved
  * @param elections number of terms in which it was a candidate
  * @param leaderChanges number of terms whose leader it has come to know
- * @param rejections number of proposals and reads that it did not admit, for each reason
  */
 public record ReplicaSample(
     PartitionStatus status,
@@ -27,8 +24,7 @@ public record ReplicaSample(
     long leaderlessNanos,
     long idleNanos,
     long elections,
-    long leaderChanges,
-    Map<RejectReason, Long> rejections) {
+    long leaderChanges) {
 
   /** {@return true if it has read its log and takes part; else term and indexes are unknown} */
   public boolean hasLog() {

@@ -255,7 +255,7 @@ public final class StateMachineHost<C, Q, R> {
   }
 
   private void begin(ExactlyOnceReplay.@Nullable Ahead ahead) {
-    blueprint.reshapeWatch().started(divisible);
+
     if (ahead != null) {
       source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
       ahead.unsavedSinceMillis().ifPresent(source::unsavedSince);

@@ -82,16 +82,14 @@ class FitnessTest {
             0,
             is.writeAge,
             false,
-            List.of(),
             Optional.empty(),
             0,
             0,
             is.commitWait,
             0,
-            0,
             Map.of(FOLLOWER, is.silence),
             Optional.empty());
-    return new ReplicaSample(status, vitals, is.age, 0, 0, 0, 1, Map.of());
+    return new ReplicaSample(status, vitals, is.age, 0, 0, 0, 1);
   }
 
   private static List<NodeId> targets(long load, Consumer<Condition> change) {
