@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,8 +23,6 @@ import org.raftactors.cluster.internal.map.system.SystemCommand;
 import org.raftactors.cluster.internal.operations.moves.ReportPolls;
 import org.raftactors.cluster.internal.operations.partitions.ChangeOutcomes;
 import org.raftactors.cluster.internal.operations.partitions.MoveCancellation;
-import org.raftactors.cluster.internal.operations.partitions.PartitionEvent;
-import org.raftactors.cluster.internal.operations.partitions.PartitionFeed;
 import org.raftactors.cluster.internal.operations.partitions.PartitionRequest;
 import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
 import org.raftactors.cluster.internal.operations.partitions.Placement;
@@ -94,13 +91,6 @@ import org.raftactors.internal.support.util.KeySpace;
  */
 public final class ClusterPartitions {
 
-  /** A listener's hold on the events. */
-  public interface Subscription extends AutoCloseable {
-    /** Ends the events. One that is on its way may still arrive. */
-    @Override
-    void close();
-  }
-
   private static final String NOT_RUNNING =
       "the node that was asked has not started, or has stopped: ask another one";
 
@@ -108,7 +98,7 @@ public final class ClusterPartitions {
   private final NodeState state;
   private final Supplier<Optional<MapChanges>> changes;
   private final ReportPolls reports;
-  private final MapListeners maps;
+
   private final PlanWatch plans;
   private final Preflight preflight;
 
@@ -124,11 +114,11 @@ public final class ClusterPartitions {
     this.state = state;
     this.changes = changes;
     this.reports = reports;
-    this.maps = MapListeners.of(state);
+
     this.plans = new PlanWatch(state, replicas);
     this.preflight =
         new Preflight(process, state, replicas, reports, settings.reshape().mergeMaxBytes());
-    maps.follow(Runnable::run, plans::note, state.stopped());
+    MapListeners.of(state).follow(Runnable::run, plans::note, state.stopped());
   }
 
   /**
@@ -491,26 +481,6 @@ public final class ClusterPartitions {
                                 ? started.change(setting, within)
                                 : CompletableFuture.completedStage(first))
                 : started.change(setting, within));
-  }
-
-  /**
-   * Tells a listener of all partitions, and then of their changes. The first event comes once this
-   * node has started and reaches the system partition. A slow listener gets several changes in one
-   * event, and delays nothing else.
-   *
-   * <p>An event arrives shortly after its change, and has no defined order relative to commands. If
-   * you need that order, use a stream, which shows a split or merge at its place in the log.
-   *
-   * @param executor calls the listener on a thread of its own, one call at a time; the events end
-   *     if it refuses one
-   * @param listener an exception of it is logged, and the events go on
-   * @return ends the events before the node does
-   */
-  @InternalApi
-  public Subscription subscribe(Executor executor, Consumer<PartitionEvent> listener) {
-    PartitionFeed feed = new PartitionFeed(process, executor, listener);
-    feed.begin(state, this::latestMap, maps);
-    return feed;
   }
 
   private CompletionStage<ClusterMap> latestMap() {

@@ -490,9 +490,7 @@ final class NodeLifecycle {
             .started()
             .completeExceptionally(
                 new NodeStartException(
-                    state.refusal().map(NodeRefusal::join).orElse(null),
-                    state.isRemoved(),
-                    "node " + settings.self() + " did not start: " + reason));
+                    state.isRemoved(), "node " + settings.self() + " did not start: " + reason));
     if (ran && !wanted) {
       if (refusalMayPass()) {
         RefusedStart.shutDown(system, reason, true);

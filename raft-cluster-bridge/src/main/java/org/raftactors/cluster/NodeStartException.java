@@ -1,10 +1,5 @@
 package org.raftactors.cluster;
 
-import java.util.Optional;
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.internal.map.system.JoinRefusal;
-
 /**
  * A node cannot start, because a setting is wrong, its store cannot be opened, or its data differs
  * from what the cluster knows about the node. The message says what was found where, and what to
@@ -22,9 +17,6 @@ public final class NodeStartException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /** Null if the start failed for another reason. */
-  private final @Nullable JoinRefusal joinRefusal;
-
   /** True if its cluster goes on without the node. */
   private final boolean removed;
 
@@ -34,12 +26,12 @@ public final class NodeStartException extends RuntimeException {
    * @param message the problem and its remedy
    */
   public NodeStartException(String message) {
-    this(null, false, message);
+    this(false, message);
   }
 
-  NodeStartException(@Nullable JoinRefusal joinRefusal, boolean removed, String message) {
+  NodeStartException(boolean removed, String message) {
     super(message);
-    this.joinRefusal = joinRefusal;
+
     this.removed = removed;
   }
 
@@ -51,17 +43,8 @@ public final class NodeStartException extends RuntimeException {
    */
   public NodeStartException(String message, Throwable cause) {
     super(message, cause);
-    this.joinRefusal = null;
-    this.removed = false;
-  }
 
-  /**
-   * {@return the reason why a cluster has not taken the node in; empty if the start failed for
-   * another one}
-   */
-  @InternalApi
-  public Optional<JoinRefusal> joinRefusal() {
-    return Optional.ofNullable(joinRefusal);
+    this.removed = false;
   }
 
   /**

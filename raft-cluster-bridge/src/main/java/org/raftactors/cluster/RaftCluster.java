@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -29,8 +28,6 @@ import org.raftactors.cluster.internal.operations.partitions.ClusterData;
 import org.raftactors.cluster.internal.operations.partitions.PartitionViews;
 import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
 import org.raftactors.cluster.internal.operations.status.ClusterReports;
-import org.raftactors.cluster.internal.operations.status.NodeProgress;
-import org.raftactors.cluster.internal.operations.status.ProgressWatch;
 import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.internal.runtime.explain.Overview;
 import org.raftactors.cluster.internal.runtime.post.KeyHistory;
@@ -49,7 +46,7 @@ import org.raftactors.internal.support.process.ProcessEnvironment;
  *
  * <p>A request is answered as soon as the cluster has decided on it, within half a minute. What
  * follows, such as the moving of replicas, goes on by itself, also if the node that took the
- * request stops; {@link #whenLeft} and {@link #whenDrained} follow it. Each request may be
+ * request stops; {@link #nodes} and {@link #readiness} show its progress. Each request may be
  * repeated: one that has been granted changes nothing more.
  */
 public final class RaftCluster {
@@ -60,7 +57,7 @@ public final class RaftCluster {
   private final NodePlacement placement;
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
-  private final Supplier<CompletionStage<Boolean>> ready;
+
   private final ClusterPartitions partitions;
   private final ProcessEnvironment process;
   private final NodePost post;
@@ -72,7 +69,6 @@ public final class RaftCluster {
       NodePlacement placement,
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
-      Supplier<CompletionStage<Boolean>> ready,
       ClusterPartitions partitions,
       NodePost post) {
     this.post = post;
@@ -83,7 +79,7 @@ public final class RaftCluster {
     this.placement = placement;
     this.reports = reports;
     this.changes = changes;
-    this.ready = ready;
+
     this.partitions = partitions;
   }
 
@@ -541,49 +537,6 @@ public final class RaftCluster {
   @InternalApi
   public ClusterData data() {
     return new ClusterData(changes);
-  }
-
-  /**
-   * Follows this node while it joins, or takes the place of another one.
-   *
-   * @param stages gets each change, in order; must not block
-   * @return completes when the node is {@linkplain RaftNode#ready ready}, with all that it was
-   *     given; fails if it is refused or stops. Cancelling it ends only the reports
-   * @hidden
-   */
-  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
-  @InternalApi
-  public CompletionStage<Done> whenJoined(Consumer<NodeProgress> stages) {
-    return new ProgressWatch(process, state, state.presence().self(), stages).joined(ready);
-  }
-
-  /**
-   * Follows a node whose {@link #leave} this node has accepted.
-   *
-   * @param node the one that leaves
-   * @param stages gets each change, in order; must not block
-   * @return completes when the node is gone; fails if it stays, or this node stops before
-   * @hidden
-   */
-  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
-  @InternalApi
-  public CompletionStage<Done> whenLeft(NodeId node, Consumer<NodeProgress> stages) {
-    return new ProgressWatch(process, state, node, stages).left();
-  }
-
-  /**
-   * Follows a node whose {@link #drain} this node has accepted.
-   *
-   * @param node the one that is drained
-   * @param stages gets each change, in order; must not block
-   * @return completes when others lead all of its partitions; fails if it is undrained, or this
-   *     node stops before
-   * @hidden
-   */
-  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag.
-  @InternalApi
-  public CompletionStage<Done> whenDrained(NodeId node, Consumer<NodeProgress> stages) {
-    return new ProgressWatch(process, state, node, stages).drained(reports);
   }
 
   /**

@@ -217,7 +217,6 @@ public final class RaftNode implements Extension {
             placement,
             new ClusterReports(system, state, addresses),
             lifecycle::changes,
-            this::ready,
             new ClusterPartitions(system, settings, state, routes, polls, lifecycle::changes),
             clients.post(state));
     Monitor.get(system)
@@ -468,8 +467,8 @@ public final class RaftNode implements Extension {
   }
 
   /**
-   * The partitions that keys are spread over now; {@link ClusterPartitions#subscribe} follows them.
-   * Until the node is {@link #ready} the list may be old, unlike {@link ClusterPartitions#latest}.
+   * The partitions that keys are spread over now. Until the node is {@link #ready} the list may be
+   * old, unlike {@link ClusterPartitions#latest}.
    *
    * @return their ids, ascending from 1; splits add ids, and merges leave gaps
    */

@@ -12,9 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -30,7 +27,6 @@ import org.raftactors.ProposalResult;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
-import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -48,8 +44,6 @@ class StockTest {
   private static final Duration CEILING = Duration.ofSeconds(60);
   private static final PartitionId P1 = new PartitionId(1);
 
-  private final Map<PartitionId, ClusterPartition> known = new ConcurrentHashMap<>();
-  private final List<PartitionPlan> plans = new CopyOnWriteArrayList<>();
   private final Set<ClusterPartition> worked = ConcurrentHashMap.newKeySet();
   private volatile boolean factoryFails;
   private ActorSystem<Void> system;
@@ -65,7 +59,7 @@ class StockTest {
             .load(Map.of());
     system = ActorSystem.create(Behaviors.empty(), "stock", config);
     node = RaftNode.get(system);
-    subscribe(node.cluster().partitions(), system.executionContext());
+
     RaftApplication<Stock.Add, String, Long> application =
         RaftApplication.of(
             Stock.CODECS,
@@ -77,27 +71,7 @@ class StockTest {
             });
     client = node.client(application);
     get(node.start(application));
-    await().atMost(CEILING).until(() -> known.containsKey(P1));
-  }
-
-  private void subscribe(ClusterPartitions partitions, Executor executor) {
-    partitions.subscribe(
-        call -> {
-          throw new RejectedExecutionException("it has been shut down");
-        },
-        event -> {});
-    partitions.subscribe(
-        executor,
-        event -> {
-          event.removed().forEach(each -> known.remove(each.id()));
-          event.added().forEach(each -> known.put(each.id(), each));
-          event.changed().forEach(each -> known.put(each.id(), each));
-          event.plans().forEach(this::report);
-        });
-  }
-
-  private void report(PartitionPlan plan) {
-    plans.add(plan);
+    await().atMost(CEILING).until(() -> get(node.ready()));
   }
 
   @AfterAll
@@ -136,15 +110,6 @@ class StockTest {
     assertThat(endOf(partitions.merge(child, P1))).isEqualTo(new PartitionChange.Done(P1));
     addOne(client, articles, 4);
     awaitWorkForEachRange();
-    await()
-        .atMost(CEILING)
-        .untilAsserted(
-            () -> {
-              assertThat(known.values()).containsExactlyInAnyOrderElementsOf(partitions.list());
-              assertThat(plans)
-                  .extracting(plan -> plan.kind() + " " + plan.stage())
-                  .containsSubsequence("SPLIT DONE", "MERGE GIVEN_UP", "MERGE DONE");
-            });
   }
 
   @Test

@@ -341,7 +341,7 @@ final class Entering {
                       ? silence("none of the nodes " + settings.roster() + " has answered")
                       : lastAnswer,
                   discovery.remark());
-      return Optional.of(new NodeRefusal(text, true, JoinRefusal.TIMED_OUT));
+      return Optional.of(new NodeRefusal(text, true));
     }
     discovery.refresh(() -> {});
     List<ActorRef<NodeCommand>> contacts =
@@ -358,9 +358,7 @@ final class Entering {
     } else if (contacts.isEmpty()) {
       return Optional.of(
           new NodeRefusal(
-              "raft-actors.node.initial-nodes names no other node of its cluster to ask",
-              true,
-              null));
+              "raft-actors.node.initial-nodes names no other node of its cluster to ask", true));
     }
     ActorRef<NodeCommand> contact = contacts.get(asked % contacts.size());
     if (asked++ >= RECONNECT_AFTER) {
@@ -453,13 +451,7 @@ final class Entering {
 
   /** Returns the reason why the node will never be taken in. */
   NodeRefusal refused(NodeCommand.JoinAnswer answer) {
-    JoinRefusal reason =
-        Stream.of(JoinRefusal.values())
-            .filter(known -> known.name().equals(answer.reason().orElse("")))
-            .findFirst()
-            .orElse(JoinRefusal.OTHER);
-    return new NodeRefusal(
-        "node " + answer.from() + " does not let it join: " + answer.text(), false, reason);
+    return NodeRefusal.lasting("node " + answer.from() + " does not let it join: " + answer.text());
   }
 
   /** Notes why the node was not taken in yet. */

@@ -221,7 +221,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     }
     Optional<String> unchecked = upgrade.loaded(setup.store().directory(), events, found);
     if (unchecked.isPresent()) {
-      return refuse(new NodeRefusal(unchecked.get(), true, null));
+      return refuse(new NodeRefusal(unchecked.get(), true));
     }
     loaded = true;
     Behavior<NodeCommand> next = recall(rollbackGuard.loaded(found, now()));
@@ -508,7 +508,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     String text =
         "the %3$s of node %1$s in %2$s could not be read or written: the log says why. Nothing was decided that is not durable; start the node again once the cause is gone. If its data is damaged, replace it by a node with a new id and an empty data directory"
             .formatted(settings.self(), setup.storePlace(), terminated.getRef().path().name());
-    return refuse(new NodeRefusal(text, entering.mayPass(), null));
+    return refuse(new NodeRefusal(text, entering.mayPass()));
   }
 
   private Behavior<NodeCommand> execute(List<BootstrapOutput> outputs) {

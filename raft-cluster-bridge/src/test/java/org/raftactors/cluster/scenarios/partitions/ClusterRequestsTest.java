@@ -14,24 +14,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.fixtures.Cut;
 import org.raftactors.cluster.fixtures.RealCluster;
 import org.raftactors.cluster.internal.map.bootstrap.Greeting;
-import org.raftactors.cluster.internal.map.system.JoinRefusal;
-import org.raftactors.cluster.internal.operations.status.NodeProgress;
-import org.raftactors.cluster.internal.operations.status.NodeProgress.Stage;
 import org.raftactors.cluster.internal.runtime.state.NodeCommand;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
 
@@ -65,35 +61,27 @@ class ClusterRequestsTest {
   }
 
   @Test
-  @DisplayName("S-6: a joining node is told its stages, or why it is refused")
-  void joinDrainAndLeave_reportTheirStages() {
+  void nodes_joinAreDrainedAndLeave_unlessTheyReplaceAnUnknownNode() {
     cluster.join("n5", "n9", "n1");
-    assertThatThrownBy(() -> done(at("n5").whenJoined(stage -> {})))
+    assertThatThrownBy(() -> done(cluster.get("n5").started()))
         .cause()
-        .isInstanceOfSatisfying(
-            NodeStartException.class,
-            refused -> assertThat(refused.joinRefusal()).contains(JoinRefusal.NO_SUCH_NODE));
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining("n9");
     cluster.down("n5");
 
-    List<NodeProgress> seen = new CopyOnWriteArrayList<>();
     cluster.join("n4", "", "n1");
-    done(at("n4").whenJoined(seen::add));
-    assertThat(seen.stream().map(NodeProgress::stage).toList())
-        .isSorted()
-        .endsWith(Stage.DONE)
-        .hasSizeGreaterThan(1);
+    cluster.awaitReady("n4");
     assertThat(done(cluster.get("n4").node().partitions())).isNotEmpty();
 
     accepted(() -> at("n1").drain(N2));
-    done(at("n1").whenDrained(N2, stage -> {}));
-    assertThat(done(at("n1").readiness(Set.of())).leaders()).doesNotContainValue(N2);
+    await()
+        .atMost(LONG)
+        .until(() -> !done(at("n1").readiness(Set.of())).leaders().containsValue(N2));
 
-    assertThatThrownBy(() -> done(at("n1").whenLeft(N2, stage -> {})))
-        .hasRootCauseMessage("node n2 is not leaving");
-    seen.clear();
     accepted(() -> at("n1").leave(N2));
-    done(at("n1").whenLeft(N2, seen::add));
-    assertThat(seen).extracting(NodeProgress::stage).startsWith(Stage.LEAVING).endsWith(Stage.DONE);
+    await()
+        .atMost(LONG)
+        .until(() -> done(at("n1").nodes()).get(1).state() == ClusterNode.State.GONE);
 
     helloOfTheFirstRelease("n2", "n1");
     assertThat(done(at("n1").nodes()).get(0).report()).as("n1 has survived it").isPresent();

@@ -13,8 +13,6 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.Directives;
-import org.apache.pekko.http.javadsl.server.Route;
 
 /**
  * Keeps foreign web pages away from a server that asks for no tokens. A page in an operator's
@@ -52,21 +50,6 @@ public final class BrowserGuard {
     if (config.hasPath(OWN_NAME)) {
       names.add(normalized(config.getString(OWN_NAME)));
     }
-  }
-
-  /**
-   * Guards routes of Pekko HTTP against both other origins and foreign host names.
-   *
-   * @param inner the routes
-   * @return answers all requests that it refuses, so unguarded routes belong before it
-   */
-  public Route guard(Route inner) {
-    return Directives.extractRequest(
-        request ->
-            foreignHost(header(request, "Host"))
-                .or(() -> otherOrigin(request))
-                .<Route>map(Directives::complete)
-                .orElse(inner));
   }
 
   /**

@@ -2,7 +2,6 @@ package org.raftactors.cluster.nodesim.tour;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
@@ -31,7 +29,6 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.internal.operations.partitions.ClusterData;
-import org.raftactors.cluster.internal.operations.partitions.PartitionEvent;
 import org.raftactors.cluster.internal.operations.partitions.Placement;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Caller;
@@ -96,39 +93,6 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
     return end instanceof PartitionChange.Done done
         ? Optional.of(done.partition())
         : Optional.empty();
-  }
-
-  /** Runs a stop while a listener builds the list of partitions from the events alone. */
-  void withAListener(Runnable stop) {
-    NodeProcess at = visit.node();
-    Map<PartitionId, ClusterPartition> told = new TreeMap<>();
-    Consumer<PartitionEvent> listener =
-        event -> {
-          boolean fits =
-              event.removed().stream().allMatch(each -> told.remove(each.id()) != null)
-                  && event.added().stream().allMatch(each -> told.put(each.id(), each) == null)
-                  && event.changed().stream().allMatch(each -> told.put(each.id(), each) != null);
-          if (!fits) {
-            visit.world().fail(Visit.JUDGE, event + " does not fit the earlier events");
-          }
-        };
-    var subscription =
-        visit.get(at, () -> at.node().cluster().partitions().subscribe(at.process(), listener));
-    visit.await("a listener gets its first event", () -> !told.isEmpty());
-    stop.run();
-    visit.await(
-        "the events add up to the list",
-        () -> outline(told.values()).equals(outline(writes.latest(at))));
-    subscription.close();
-  }
-
-  private static List<String> outline(Collection<ClusterPartition> partitions) {
-    return partitions.stream()
-        .map(
-            it ->
-                List.of(it.id(), it.range(), it.name(), it.generation(), it.replicas()).toString())
-        .sorted()
-        .toList();
   }
 
   void namedPartition() {
@@ -304,18 +268,18 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
                 .allMatch(each -> each.mayLead() && each.state() == ClusterNode.State.UP);
     if (canEnd) {
       accepted(at, () -> cluster.drain(node));
-      visit.ask(at, () -> cluster.whenDrained(node, stage -> {}));
+      visit.await(
+          node + " is drained",
+          () -> {
+            var found = visit.ask(at, () -> cluster.readiness(Set.of()));
+            return found.ready() && !found.leaders().containsValue(node);
+          });
       List<PartitionId> led =
           drained.node().partitionIds().stream()
               .filter(Monitor.get(drained.system())::leads)
               .toList();
       accepted(at, () -> cluster.undrain(node));
       visit.expect(led.isEmpty(), node + " counts as drained, but leads " + led);
-      visit.expectFailure(
-          "the wait for a node that may lead",
-          IllegalStateException.class,
-          at,
-          () -> cluster.whenDrained(node, stage -> {}));
     }
   }
 }

@@ -23,7 +23,6 @@ import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
 import org.raftactors.cluster.internal.map.system.MappedReplica;
 import org.raftactors.cluster.internal.operations.status.ClusterReadiness;
-import org.raftactors.cluster.internal.operations.status.NodeProgress;
 import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -191,11 +190,7 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
   /** Checks the parts of the lists of nodes that no other stop looks at. */
   void nodes() {
     NodeProcess at = visit.node();
-    List<NodeProgress> stages = new ArrayList<>();
-    visit.ask(at, () -> at.node().cluster().whenJoined(stages::add));
-    visit.expect(
-        stages.contains(new NodeProgress(NodeProgress.Stage.DONE, 0)),
-        "a node that has joined reports the stages " + stages);
+
     awaitWhileSettled(at, "a list of nodes is wrong", () -> wrongNodes(at));
   }
 

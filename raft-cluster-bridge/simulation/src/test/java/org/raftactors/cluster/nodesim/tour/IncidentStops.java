@@ -18,7 +18,6 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.internal.map.system.MappedNode;
-import org.raftactors.cluster.internal.operations.partitions.PartitionEvent;
 import org.raftactors.cluster.internal.runtime.explain.Explanation;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.MachineFault;
@@ -298,21 +297,17 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
     free.removeIf(node -> Roles.holds(scene.partition, node));
     boolean moves = !free.isEmpty() && visit.inOneOf(2);
     NodeId to = moves ? visit.oneOf(free) : scene.node();
-    List<PartitionEvent> events = new ArrayList<>();
-    var subscription = visit.get(at, () -> partitions.subscribe(at.process(), events::add));
-    try (subscription) {
-      visit.await("a listener gets its first event", () -> !events.isEmpty());
-      PartitionChange answer =
-          visit.ask(
-              at,
-              () ->
-                  moves
-                      ? partitions.move(scene.id(), scene.node(), to)
-                      : partitions.split(scene.id()));
-      if (answer instanceof PartitionChange.Begun begun) {
-        withSlowMachines(visit.nodes(), () -> readReportsOf(scene, begun.plan()));
-        follow(at, begun, events);
-      }
+
+    PartitionChange answer =
+        visit.ask(
+            at,
+            () ->
+                moves
+                    ? partitions.move(scene.id(), scene.node(), to)
+                    : partitions.split(scene.id()));
+    if (answer instanceof PartitionChange.Begun begun) {
+      withSlowMachines(visit.nodes(), () -> readReportsOf(scene, begun.plan()));
+      follow(at, begun);
     }
   }
 
@@ -346,25 +341,16 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
     }
   }
 
-  /** A listener may miss a move, but not the end of a split. */
-  private void follow(NodeProcess at, PartitionChange.Begun begun, List<PartitionEvent> events) {
+  private void follow(NodeProcess at, PartitionChange.Begun begun) {
     ClusterPartitions partitions = at.node().cluster().partitions();
     long id = begun.plan().id();
     List<PartitionPlan> stages = new ArrayList<>();
-    PartitionChange end = visit.ask(at, () -> partitions.whenDone(begun, stages::add));
+    visit.ask(at, () -> partitions.whenDone(begun, stages::add));
     visit.expect(stages.contains(begun.plan()), begun + " is not among the stages " + stages);
     visit.expectEqual(
         "the progress of a plan that nobody has made",
         visit.ask(at, () -> partitions.progress(id + 1_000_000)),
         Optional.empty());
-    if (end instanceof PartitionChange.Done && begun.plan().kind() == PartitionPlan.Kind.SPLIT) {
-      visit.await(
-          "a listener hears of the end of " + begun,
-          () ->
-              events.stream()
-                  .flatMap(it -> it.plans().stream())
-                  .anyMatch(it -> it.id() == id && it.stage() == PartitionPlan.Stage.DONE));
-    }
   }
 
   /**

@@ -142,7 +142,7 @@ record NodeStops(Visit visit, Writes writes) {
     }
     NodeProcess at = visit.node();
     RaftCluster cluster = at.node().cluster();
-    visit.ask(at, () -> cluster.whenJoined(stage -> {}));
+
     Map<NodeId, String> zones = new TreeMap<>();
     List<String> addresses = new ArrayList<>();
     for (Machine machine : visit.site().serving()) {
@@ -152,17 +152,8 @@ record NodeStops(Visit visit, Writes writes) {
     }
     List<String> listed = new ArrayList<>();
     for (ClusterNode node : visit.ask(at, cluster::nodes)) {
-      if (node.state() == ClusterNode.State.GONE) {
-        visit.ask(at, () -> cluster.whenLeft(node.node(), stage -> {}));
-      } else {
+      if (node.state() != ClusterNode.State.GONE) {
         listed.add("%s@%s:%d".formatted(node.node(), node.host(), node.port()));
-      }
-      if (node.state() == ClusterNode.State.UP) {
-        visit.expectFailure(
-            "the wait for a node that stays",
-            IllegalStateException.class,
-            at,
-            () -> cluster.whenLeft(node.node(), stage -> {}));
       }
     }
     visit.need(

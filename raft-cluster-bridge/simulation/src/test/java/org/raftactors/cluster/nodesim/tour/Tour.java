@@ -47,8 +47,8 @@ public final class Tour {
     sometimes(visit, "work", nodes::work);
     sometimes(visit, "balancing", changes::balancing);
     sometimes(visit, "drain", changes::drain);
-    sometimes(visit, "named partition", () -> changes.withAListener(changes::namedPartition));
-    sometimes(visit, "lost answers", () -> changes.withAListener(changes::lostAnswers));
+    sometimes(visit, "named partition", changes::namedPartition);
+    sometimes(visit, "lost answers", changes::lostAnswers);
     sometimes(visit, "learner", changes::learner);
     testLimits(visit, new LimitStops(visit, writes, roles));
     watchPlacement(visit, new PlacementStops(visit, roles));

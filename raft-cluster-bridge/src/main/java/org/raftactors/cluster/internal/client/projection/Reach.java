@@ -7,16 +7,13 @@ import org.raftactors.internal.commands.post.RowPage;
 /** What a stored offset says about its projected data, in the cluster of one client. Immutable. */
 public final class Reach {
   private final Offset offset;
+
+  /** True if this cluster has written the offset. A restored cluster repeats log indexes. */
   private final boolean isOwn;
 
   Reach(String text, ClusterMarks marks) {
     this.offset = Offset.parse(text);
     this.isOwn = !offset.clusters().isEmpty() && !marks.isForeign(offset.clusters());
-  }
-
-  /** Tells whether this cluster has written the offset. A restored cluster repeats log indexes. */
-  public boolean isOwn() {
-    return isOwn;
   }
 
   /** Tells whether the data belongs to this cluster, and no copy or rebuild is under way. */

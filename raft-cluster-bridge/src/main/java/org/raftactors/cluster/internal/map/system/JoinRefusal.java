@@ -1,9 +1,6 @@
 package org.raftactors.cluster.internal.map.system;
 
-/**
- * The reasons for which a cluster refuses a node that wants to join; see {@link
- * org.raftactors.cluster.NodeStartException#joinRefusal}.
- */
+/** The reasons for which a cluster refuses a node that wants to join. The names are on the wire. */
 public enum JoinRefusal {
   /** The node's id belongs to another disk. */
   NODE_ID_TAKEN,
@@ -13,8 +10,7 @@ public enum JoinRefusal {
   NO_SUCH_NODE,
   /** This node, or one of the cluster, has to be upgraded first. */
   OLDER_RELEASE,
-  /** Nothing was decided within {@code raft-actors.node.join-timeout}; a restart tries again. */
-  TIMED_OUT,
+
   /** A reason that is not among these: the message says it. */
   OTHER
 }

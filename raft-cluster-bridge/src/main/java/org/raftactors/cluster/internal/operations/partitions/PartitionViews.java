@@ -1,15 +1,12 @@
 package org.raftactors.cluster.internal.operations.partitions;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.internal.map.system.ClusterMap;
 import org.raftactors.cluster.internal.map.system.MappedApplication;
 import org.raftactors.cluster.internal.map.system.MappedPartition;
@@ -117,38 +114,5 @@ public final class PartitionViews {
 
   private static long generation(ClusterMap map, PartitionId id) {
     return find(map, id).map(MappedPartition::generation).orElse(0L);
-  }
-
-  /** The first event of a listener. */
-  static PartitionEvent first(ClusterMap map) {
-    return new PartitionEvent(all(map), List.of(), List.of(), PlanViews.open(map));
-  }
-
-  /** The difference between two maps; empty if it concerns no partition of the application. */
-  static Optional<PartitionEvent> between(ClusterMap old, ClusterMap map) {
-    List<ClusterPartition> added = new ArrayList<>();
-    List<ClusterPartition> changed = new ArrayList<>();
-    boolean sameFactor = old.replicationFactor() == map.replicationFactor();
-    for (MappedPartition now : map.partitions().all()) {
-      MappedPartition before = old.partitions().get(now.id());
-      if (now.isRetired() || (sameFactor && Objects.equals(before, now))) {
-        continue;
-      }
-      ClusterPartition shown = of(map, now);
-      if (before == null) {
-        added.add(shown);
-      } else if (!shown.equals(of(old, before))) {
-        changed.add(shown);
-      }
-    }
-    List<ClusterPartition> removed =
-        old.partitions().all().stream()
-            .filter(each -> !each.isRetired() && find(map, each.id()).isEmpty())
-            .map(each -> of(old, each))
-            .toList();
-    List<PartitionPlan> plans = PlanViews.between(old, map);
-    return Stream.of(added, changed, removed, plans).allMatch(List::isEmpty)
-        ? Optional.empty()
-        : Optional.of(new PartitionEvent(List.copyOf(added), List.copyOf(changed), removed, plans));
   }
 }

@@ -1,10 +1,8 @@
 package org.raftactors.cluster.internal.operations.partitions;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.raftactors.cluster.PartitionChange;
@@ -53,18 +51,6 @@ public final class PlanViews {
         .map(PlanViews::of)
         .or(() -> open(map).stream().filter(plan -> plan.id() == id).findFirst())
         .or(() -> openOf(map.system()).filter(plan -> plan.id() == id));
-  }
-
-  /** The plans that have begun, gone on or ended from one map to a later one. */
-  static List<PartitionPlan> between(ClusterMap old, ClusterMap map) {
-    Set<Plan> before = known(old).collect(Collectors.toSet());
-    List<PartitionPlan> plans = new ArrayList<>();
-    known(map).filter(plan -> !before.contains(plan)).map(PlanViews::of).forEach(plans::add);
-    old.partitions().moving().forEach(each -> endOfMove(each, map).ifPresent(plans::add));
-    open(map).stream()
-        .filter(plan -> plan.kind() == PartitionPlan.Kind.MOVE && plan.id() > old.lastPlan())
-        .forEach(plans::add);
-    return plans.stream().sorted(BY_ID).toList();
   }
 
   static PartitionPlan of(Plan plan) {

@@ -30,10 +30,6 @@ record CallRules(Survey survey, Findings findings) {
 
   private record Advice(String cause, String remedy) {}
 
-  static boolean hasHandlers(Survey survey) {
-    return factsOf(survey).anyMatch(CallFacts::hasHandlers);
-  }
-
   static Stream<CallFacts> factsOf(Survey survey) {
     return survey.nodes().stream().flatMap(node -> survey.facts(node.id()).calls().stream());
   }

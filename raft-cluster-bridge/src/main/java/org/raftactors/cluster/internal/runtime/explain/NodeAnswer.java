@@ -1,6 +1,5 @@
 package org.raftactors.cluster.internal.runtime.explain;
 
-import java.util.List;
 import org.raftactors.cluster.NodeId;
 
 /**
@@ -33,7 +32,7 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
 
   /** An outcome without facts. */
   public static NodeAnswer without(Kind kind, String address, NodeId node) {
-    return new NodeAnswer(kind, address, NodeFacts.untold(node, List.of()), 0);
+    return new NodeAnswer(kind, address, NodeFacts.untold(node), 0);
   }
 
   /** Tells whether the node has answered, and has started its replicas. */

@@ -307,37 +307,18 @@ public record NodeFacts(
   /** A change on the node. */
   public record Event(long timeMillis, Optional<PartitionId> partition, String kind, String text) {}
 
-  /** Stands for a node that has told nothing itself; its replicas may have. */
-  public static NodeFacts untold(NodeId node, List<ReplicaFacts> replicas) {
-    Life life = Life.of(false, false, "", false, -1, 0, 0);
-    return new NodeFacts(
-        node,
-        life,
-        List.of(),
-        Optional.empty(),
-        Tls.NONE,
-        replicas,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+  /** Stands for a node that has told nothing itself. */
+  public static NodeFacts untold(NodeId node) {
+    return bare(node, Optional.empty());
   }
 
   /** Returns all that a node tells another cluster: who it is. */
   public static NodeFacts ofStranger(NodeId node, String cluster) {
+    return bare(node, Optional.of(new Belonging(cluster, List.of())));
+  }
+
+  private static NodeFacts bare(NodeId node, Optional<Belonging> belonging) {
     Life life = Life.of(false, false, "", false, -1, 0, 0);
-    Optional<Belonging> belonging = Optional.of(new Belonging(cluster, List.of()));
     return new NodeFacts(
         node,
         life,

@@ -3,19 +3,15 @@ package org.raftactors.cluster.internal.operations.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.internal.map.placement.Planner.after;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
-import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionChange.Reason;
@@ -193,43 +189,8 @@ class WishesTest {
     ClusterMap moving = map;
     List<ReplicaId> voters = LongStream.of(2, 3, third).mapToObj(ReplicaId::new).toList();
     map = after(map, new SystemCommand.Settled(0, P1, 9, voters, List.of(), 4));
-    assertThat(PlanViews.between(moving, map))
-        .extracting(PartitionPlan::stage)
-        .containsExactly(end);
-  }
-
-  @Test
-  void events_leadToThePresentList_howeverManyMapsTheySkip() {
-    List<ClusterMap> maps = new ArrayList<>(List.of(map));
-    for (Function<Wishes, Wish> request :
-        List.<Function<Wishes, Wish>>of(
-            all -> all.split(P2),
-            all -> all.merge(P3, P4),
-            all -> create("a", 1),
-            all -> all.merge(P1, P2),
-            all -> all.remove("a"))) {
-      grant(request.apply(wishes()));
-      maps.add(map);
-      switchOver();
-      maps.add(map);
-      finish();
-      maps.add(map);
-    }
-    maps.add(after(map, new SystemCommand.PutSetting(0, ClusterMap.REPLICATION_FACTOR, "4")));
-    assertThat(map.ended()).hasSize(4);
-    for (int from = 0; from < maps.size(); from++) {
-      for (ClusterMap later : maps.subList(from, maps.size())) {
-        Map<PartitionId, ClusterPartition> known = new HashMap<>();
-        apply(PartitionViews.first(maps.get(from)), known);
-        PartitionViews.between(maps.get(from), later).ifPresent(event -> apply(event, known));
-        assertThat(known.values()).containsExactlyInAnyOrderElementsOf(PartitionViews.all(later));
-      }
-    }
-  }
-
-  private static void apply(PartitionEvent event, Map<PartitionId, ClusterPartition> known) {
-    event.removed().forEach(each -> assertThat(known.remove(each.id())).isEqualTo(each));
-    event.added().forEach(each -> assertThat(known.put(each.id(), each)).isNull());
-    event.changed().forEach(each -> assertThat(known.put(each.id(), each)).isNotIn(null, each));
+    assertThat(PlanViews.endOfMove(PartitionViews.find(moving, P1).orElseThrow(), map))
+        .map(PartitionPlan::stage)
+        .contains(end);
   }
 }
