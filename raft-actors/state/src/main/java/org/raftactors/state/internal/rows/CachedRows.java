@@ -1,6 +1,5 @@
 package org.raftactors.state.internal.rows;
 
-import java.util.Arrays;
 import java.util.function.Predicate;
 import org.raftactors.internal.support.memory.HeapShare;
 import org.raftactors.state.internal.storage.CachedDatabase;
@@ -15,17 +14,8 @@ public final class CachedRows {
    * Gives the marks a cache of their own, so that new pairs push out no rows of the application.
    */
   public static Database of(Database database, HeapShare share) {
-    Predicate<byte[]> marks = in(Section.SENT, Section.RECEIVED, Section.STALLED);
+    Predicate<byte[]> marks = Section.anyOf(Section.SENT, Section.RECEIVED, Section.STALLED);
     Database inner = new CachedDatabase(database, marks, share, share.size() / 4);
-    return new CachedDatabase(inner, in(Section.ROWS), share, share.size() / 4 * 3);
-  }
-
-  private static Predicate<byte[]> in(Section... sections) {
-    int bits = Arrays.stream(sections).mapToInt(each -> 1 << Section.numberOf(each.of(0))).sum();
-    byte row = Layout.rowsStart()[0];
-    return key ->
-        key.length >= Layout.PORTABLE
-            && key[0] == row
-            && (bits & (1 << Section.numberOf(Layout.spaceOf(key)))) != 0;
+    return new CachedDatabase(inner, Section.anyOf(Section.ROWS), share, share.size() / 4 * 3);
   }
 }

@@ -31,6 +31,7 @@ public final class Catalog {
   private final LongSupplier nanoTime;
   private final AtomicLong nextSpace;
   private final EmptyRanges emptyRanges = new EmptyRanges();
+  private final AbsentRows absentRows;
 
   /** Numbers the writes, so that a flush can be left out if an earlier flush included them. */
   private final AtomicLong writes = new AtomicLong();
@@ -46,6 +47,7 @@ public final class Catalog {
 
   private Catalog(Database database, LongSupplier nanoTime, RandomGenerator random, Sweep sweep) {
     this.database = database;
+    this.absentRows = new AbsentRows(database);
     this.nanoTime = nanoTime;
     this.random = random;
     this.recorded = new TreeSet<>(sweep.replicas);
@@ -145,7 +147,7 @@ public final class Catalog {
 
   /** Reads the rows of a replica, on the thread that also writes them. */
   Reader reader() {
-    return new SkippingReader(database, emptyRanges);
+    return new SkippingReader(absentRows, emptyRanges);
   }
 
   long now() {
@@ -163,7 +165,7 @@ public final class Catalog {
 
   /** Makes changes visible all at once, and gives the number of that write. */
   long write(Consumer<Write> changes) {
-    try (Write write = new Write(database, emptyRanges)) {
+    try (Write write = new Write(database, emptyRanges, absentRows)) {
       changes.accept(write);
       write.commit();
     }

@@ -3,6 +3,7 @@ package org.raftactors.state.internal.rows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.raftactors.state.internal.storage.Reader;
 
 /**
@@ -63,6 +64,16 @@ enum Section {
     return address.length >= Layout.PORTABLE
         && address[0] == Layout.rowsStart()[0]
         && numberOf(Layout.spaceOf(address)) == number;
+  }
+
+  /** Returns a quick test of whether an address of the database lies in one of some sections. */
+  static Predicate<byte[]> anyOf(Section... sections) {
+    int bits = Arrays.stream(sections).mapToInt(each -> 1 << each.number).sum();
+    byte row = Layout.rowsStart()[0];
+    return key ->
+        key.length >= Layout.PORTABLE
+            && key[0] == row
+            && (bits & (1 << numberOf(Layout.spaceOf(key)))) != 0;
   }
 
   boolean hasRows(Reader reader, Spaces spaces) {

@@ -24,12 +24,14 @@ final class Write implements AutoCloseable {
   private final Database.Batch batch;
   private final List<Extent> freed = new ArrayList<>(0);
   private final EmptyRanges empty;
+  private final AbsentRows absent;
   private final List<byte[]> written = new ArrayList<>();
 
   /** No scan would note these ranges: RocksDB does not count the rows under a range tombstone. */
   private final List<EmptyRanges.Range> hidden = new ArrayList<>(0);
 
-  Write(Database database, EmptyRanges empty) {
+  Write(Database database, EmptyRanges empty, AbsentRows absent) {
+    this.absent = absent;
     this.empty = empty;
     this.database = database;
     this.batch = database.batch();
@@ -91,6 +93,7 @@ final class Write implements AutoCloseable {
 
   void commit() {
     batch.write();
+    absent.written(written);
     hidden.forEach(range -> empty.add(range.start(), range.end(), range.deletions()));
     empty.written(written);
     for (Extent extent : freed) {
