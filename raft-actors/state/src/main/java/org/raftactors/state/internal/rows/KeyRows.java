@@ -105,13 +105,14 @@ final class KeyRows implements Rows {
   public void send(String to, Object command) {
     Objects.requireNonNull(to, "to");
     Objects.requireNonNull(command, "command");
-    call.post.withCommand(command, () -> call.send(key, to, command));
+    call.post.commands.withCommand(command, () -> call.send(key, to, command));
   }
 
   @Override
   public void send(Object command) {
     Objects.requireNonNull(command, "command");
-    call.post.withCommand(command, () -> call.send(key, call.post.targetOf(command), command));
+    call.post.commands.withCommand(
+        command, () -> call.send(key, call.post.commands.targetOf(command), command));
   }
 
   @Override

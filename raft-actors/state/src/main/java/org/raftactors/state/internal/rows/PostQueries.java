@@ -150,7 +150,7 @@ final class PostQueries {
 
   private static String classOf(Call call, byte[] command) {
     try {
-      return CodecCalls.decode(call.post.host().commands(), command).getClass().getName();
+      return CodecCalls.decode(call.post.commands.host().commands(), command).getClass().getName();
     } catch (VirtualMachineError fatal) {
       throw fatal;
     } catch (Throwable unreadable) {

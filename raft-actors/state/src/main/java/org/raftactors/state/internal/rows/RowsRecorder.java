@@ -163,7 +163,13 @@ final class RowsRecorder<C> implements Recorder {
       }
       call.sendBy(
           (from, to, message) ->
-              post.send(call, context, from, to, post.encodeMessage(call, to, message), hasCaller));
+              post.send(
+                  call,
+                  context,
+                  from,
+                  to,
+                  post.commands.encodeMessage(call, to, message),
+                  hasCaller));
       Object result =
           call.run(
               state ->

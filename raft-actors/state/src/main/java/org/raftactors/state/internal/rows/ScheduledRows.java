@@ -45,7 +45,7 @@ record ScheduledRows(Call call, String key) {
   byte[] encode(Instant time, Object command) {
     long millis = Math.max(millisOf(time), call.earliestSchedule());
     byte[][] body = new byte[1][];
-    call.post.withCommand(command, () -> body[0] = call.post.encodeScheduled(call, key, command));
+    call.post.commands.withCommand(command, () -> body[0] = call.post.commands.encodeScheduled(call, key, command));
     KeyRows.checkSize("message of a scheduled command", weightOf(body[0]), Letter.MAX_WEIGHT);
     return ByteBuffer.allocate(Long.BYTES + body[0].length).putLong(millis).put(body[0]).array();
   }
