@@ -155,11 +155,16 @@ public final class DirectPath {
 
     void takeOwn(Packet packet) {
       boolean isAdmitted = post.admits(at, packet);
+      boolean isDue = packet.kind() == Packet.Kind.DUE;
+      Map<String, List<Post.Due>> due =
+          isAdmitted && isDue
+              ? post.timetable().dueOf(packet.letters().stream().map(Letter::from).toList(), millis)
+              : Map.of();
       for (Letter each : packet.letters()) {
         boolean leavesNoLetter =
             isAdmitted
-                && (packet.kind() == Packet.Kind.DUE
-                    ? takeDue(each.from(), Letter.MAX_WEIGHT / packet.letters().size())
+                && (isDue
+                    ? takeDue(each.from(), due.getOrDefault(each.from(), List.of()))
                     : takeOutcome(each));
         if (!leavesNoLetter) {
           posted.add(List.of(each.from(), each.from()));
@@ -168,12 +173,12 @@ public final class DirectPath {
     }
 
     /** Once a key has run a command, its other commands stay scheduled for a later entry. */
-    private boolean takeDue(String key, long weight) {
+    private boolean takeDue(String key, List<Post.Due> due) {
       if (changed.containsKey(key)) {
         return false;
       }
       boolean hasRun = false;
-      for (Post.Due each : post.timetable().dueOf(key, millis, weight)) {
+      for (Post.Due each : due) {
         if (!take(Letter.direct(key, key, each.command()), each.name())) {
           break;
         }

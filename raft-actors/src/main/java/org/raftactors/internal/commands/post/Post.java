@@ -2,6 +2,7 @@ package org.raftactors.internal.commands.post;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -109,8 +110,11 @@ public interface Post {
     /** Finds the pairs for one {@link Packet.Kind#DUE} in a short time, and may find none yet. */
     List<Letter> findDue(long now, HeapShare memory);
 
-    /** Reads a key's first due command, and those after it that fit into a weight with it. */
-    List<Due> dueOf(String key, long now, long weight);
+    /**
+     * Reads each key's first due command, and those after it that fit into the key's part of a
+     * packet. It leaves keys out once the commands are far heavier than {@link #findDue} allows.
+     */
+    Map<String, List<Due>> dueOf(List<String> keys, long now);
 
     /**
      * Returns the command that {@link #findDue} has seen waiting longest, or null if none waits.

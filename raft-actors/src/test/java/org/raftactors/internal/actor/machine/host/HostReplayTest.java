@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -237,8 +238,8 @@ class HostReplayTest {
 
   private static final class NothingScheduled implements Post.Schedule {
     @Override
-    public List<Post.Due> dueOf(String key, long now, long weight) {
-      return List.of();
+    public Map<String, List<Post.Due>> dueOf(List<String> keys, long now) {
+      return Map.of();
     }
 
     @Override

@@ -4,8 +4,12 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.internal.commands.post.Post;
@@ -20,6 +24,7 @@ import org.raftactors.state.internal.storage.Reader;
 record ScheduledRows(Call call, String key) {
 
   private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+  private static final int STEPS_TO_A_KEY = 4;
 
   /** Rounds up, so that no command is early. */
   static long millisOf(Instant time) {
@@ -45,7 +50,8 @@ record ScheduledRows(Call call, String key) {
   byte[] encode(Instant time, Object command) {
     long millis = Math.max(millisOf(time), call.earliestSchedule());
     byte[][] body = new byte[1][];
-    call.post.commands.withCommand(command, () -> body[0] = call.post.commands.encodeScheduled(call, key, command));
+    call.post.commands.withCommand(
+        command, () -> body[0] = call.post.commands.encodeScheduled(call, key, command));
     KeyRows.checkSize("message of a scheduled command", weightOf(body[0]), Letter.MAX_WEIGHT);
     return ByteBuffer.allocate(Long.BYTES + body[0].length).putLong(millis).put(body[0]).array();
   }
@@ -94,23 +100,59 @@ record ScheduledRows(Call call, String key) {
     }
   }
 
-  /** Reads the first due command, and those after it that fit into a weight with it. */
-  List<Post.Due> due(long now, long weight) {
-    List<Post.Due> due = new ArrayList<>(1);
-    byte[] start = address(Section.SCHEDULED, new byte[0]);
-    long room = weight;
-    try (Reader.Cursor rows = call.reader.cursor(start, Layout.afterKey(start), false)) {
-      while (rows.next() && timeOf(rows.key()) <= now) {
-        byte[] command = rows.value();
-        room -= weightOf(command);
-        if (room < 0 && !due.isEmpty()) {
-          break;
-        }
-        byte[] name = nameOf(rows.key());
-        due.add(new Post.Due(Text.decode(name, 0, name.length), command));
+  /**
+   * Implements {@link Post.Schedule#dueOf}. Keys that are due together are often neighbours, and a
+   * new cursor costs as much as many steps, so one cursor serves as many keys as it can.
+   */
+  static Map<String, List<Post.Due>> dueOf(Call call, List<String> keys, long now) {
+    Map<String, List<Post.Due>> due = new HashMap<>();
+    NavigableMap<byte[], ScheduledRows> left = new TreeMap<>(Layout::compare);
+    long highest = 0;
+    for (String key : keys) {
+      ScheduledRows rows = new ScheduledRows(call, key);
+      byte[] start = rows.address(Section.SCHEDULED, new byte[0]);
+      left.put(start, rows);
+      long position = Layout.positionOf(start);
+      highest = Long.compareUnsigned(position, highest) > 0 ? position : highest;
+    }
+    long room = 2L * Letter.MAX_WEIGHT;
+    while (!left.isEmpty() && room > 0) {
+      Extent extent = call.spaces.within(Layout.positionOf(left.firstKey()), highest).getFirst();
+      try (Reader.Cursor rows =
+          call.reader.cursor(left.firstKey(), Section.SCHEDULED.of(extent).end(), false)) {
+        boolean hasRow = rows.next();
+        do {
+          Map.Entry<byte[], ScheduledRows> first = left.pollFirstEntry();
+          byte[] end = Layout.afterKey(first.getKey());
+          List<Post.Due> ofKey = new ArrayList<>(1);
+          long weight = 0;
+          while (hasRow && Layout.isBefore(rows.key(), end) && timeOf(rows.key()) <= now) {
+            byte[] command = rows.value();
+            weight += first.getValue().weightOf(command);
+            if (weight > Letter.MAX_WEIGHT / keys.size() && !ofKey.isEmpty()) {
+              break;
+            }
+            byte[] name = nameOf(rows.key());
+            ofKey.add(new Post.Due(Text.decode(name, 0, name.length), command));
+            room -= command.length;
+            hasRow = rows.next();
+          }
+          due.put(first.getValue().key, ofKey);
+          hasRow = hasRow && !left.isEmpty() && reaches(rows, left.firstKey());
+        } while (hasRow && room > 0);
       }
     }
     return due;
+  }
+
+  /** Tells whether a few steps have brought a cursor to an address or beyond it. */
+  private static boolean reaches(Reader.Cursor rows, byte[] address) {
+    for (int steps = 0; Layout.isBefore(rows.key(), address); steps++) {
+      if (steps == STEPS_TO_A_KEY || !rows.next()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private byte[] address(Section section, byte[] name) {

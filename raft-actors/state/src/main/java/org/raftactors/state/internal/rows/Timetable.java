@@ -3,6 +3,7 @@ package org.raftactors.state.internal.rows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.internal.commands.post.Post;
@@ -118,8 +119,8 @@ final class Timetable implements Post.Schedule {
   }
 
   @Override
-  public List<Post.Due> dueOf(String key, long now, long weight) {
-    return reads.read(call -> call.access.get(() -> new ScheduledRows(call, key).due(now, weight)));
+  public Map<String, List<Post.Due>> dueOf(List<String> keys, long now) {
+    return reads.read(call -> call.access.get(() -> ScheduledRows.dueOf(call, keys, now)));
   }
 
   @Override

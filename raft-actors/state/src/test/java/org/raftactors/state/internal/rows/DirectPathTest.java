@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
@@ -229,6 +231,41 @@ class DirectPathTest {
 
     assertThat(new Round().due().commit()).containsExactly("first", "second");
     assertThat(leader.arrivedAt(99)).containsExactly("later");
+  }
+
+  @Test
+  void dueCommands_shareACursor_whenTheirKeysAreNeighbours() {
+    List<String> keys = IntStream.range(0, 50).mapToObj(i -> "k" + i).toList();
+    for (String key : keys) {
+      leader.run(TestReplica.step(it -> it.of(key).schedule("due", Instant.EPOCH, key)));
+      leader.run(TestReplica.step(it -> it.of(key).schedule("no", Instant.ofEpochMilli(9), "")));
+    }
+    int before = node.database.cursors;
+
+    assertThat(leader.post.timetable().dueOf(keys, 0)).hasSize(50);
+    assertThat(node.database.cursors - before).isOne();
+  }
+
+  @Test
+  void dueCommands_areReadAsForEachKeyAlone() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 400; i++) {
+      String key = "k" + random.nextInt(1 + random.nextInt(200));
+      String name = key + "/" + i;
+      Instant time = Instant.ofEpochMilli(random.nextInt(10));
+      leader.run(TestReplica.step(it -> it.of(key).schedule(name, time, name)));
+    }
+    for (int round = 0; round < 50; round++) {
+      List<String> keys = random.ints(round + 1, 0, 200).mapToObj(i -> "k" + i).toList();
+
+      var together = leader.post.timetable().dueOf(keys, 2);
+
+      for (String key : keys) {
+        var alone = leader.post.timetable().dueOf(List.of(key), 2).get(key);
+        assertThat(alone).allMatch(due -> due.name().startsWith(key + "/"));
+        assertThat(together.get(key)).usingRecursiveComparison().isEqualTo(alone);
+      }
+    }
   }
 
   @Test
