@@ -362,14 +362,24 @@ final class ClusterJoiner {
    * Another process takes nothing more from this one, for ever: it has removed it from the Pekko
    * cluster, for instance because an operator downed it while it was cut off. Not even of that does
    * this one learn by gossip. A split brain resolver would see to it, but there need not be one.
+   *
+   * <p>A process that resumes after six hours quarantines all others, and then ends itself. So this
+   * one waits while it has a majority without the other, which repeats its notice at each hello.
    */
-  void quarantined(NodeCommand.Quarantined message) {
+  void quarantined(NodeCommand.Quarantined message, long now) {
     nodeAt(message.event().remoteAddress().address())
+        .filter(by -> incarnations.staysShutOutBy(by, now) || !hasMajorityWithout(by))
         .ifPresent(
             by ->
                 end(
                     "node %s has quarantined this process: only a new one can be with it again"
                         .formatted(by)));
+  }
+
+  private boolean hasMajorityWithout(NodeId other) {
+    List<NodeId> all = state.holders();
+    return all.stream().filter(it -> !it.equals(other) && state.presence().isPresent(it)).count()
+        > all.size() / 2;
   }
 
   /** This process takes nothing more from another one. */

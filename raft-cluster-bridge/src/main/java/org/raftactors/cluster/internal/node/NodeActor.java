@@ -167,7 +167,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             NodeCommand.FirstPartitionSilent.class,
             step(message -> joiner.firstPartitionIsSilent(message.failure())))
         .onMessage(NodeCommand.MemberChanged.class, step(this::memberChanged))
-        .onMessage(NodeCommand.Quarantined.class, step(message -> joiner.quarantined(message)))
+        .onMessage(
+            NodeCommand.Quarantined.class, step(message -> joiner.quarantined(message, now())))
         .onMessage(
             NodeCommand.OtherQuarantined.class,
             step(other -> joiner.otherQuarantined(other, now())))

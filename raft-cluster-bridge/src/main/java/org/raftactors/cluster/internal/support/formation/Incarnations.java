@@ -55,6 +55,9 @@ public final class Incarnations {
   /** Members of the Pekko cluster, as far as they have said which node they are. */
   private final Map<String, NodeId> members = new HashMap<>();
 
+  /** Since when the latest process of each node has said that it has quarantined this one. */
+  private final Map<NodeId, Long> shutOutSince = new HashMap<>();
+
   private final Set<NodeId> wereReachable = new HashSet<>();
   private final Map<NodeId, Quarantine> quarantines = new HashMap<>();
   private Set<String> known = Set.of();
@@ -71,6 +74,7 @@ public final class Incarnations {
     if (!incarnation.equals(latest.put(node, incarnation))) {
       wereReachable.remove(node);
       quarantines.remove(node);
+      shutOutSince.remove(node);
     }
   }
 
@@ -147,6 +151,14 @@ public final class Incarnations {
             listeningSince.remove(node);
           }
         });
+  }
+
+  /**
+   * Notes that a node has quarantined this process, and tells whether that node would have ended by
+   * now if it had quarantined a majority.
+   */
+  public boolean staysShutOutBy(NodeId node, long now) {
+    return now - shutOutSince.computeIfAbsent(node, any -> now) >= (GRACES_TO_END + 2) * grace;
   }
 
   /**
