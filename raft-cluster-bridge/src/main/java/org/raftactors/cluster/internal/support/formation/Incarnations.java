@@ -158,7 +158,7 @@ public final class Incarnations {
    * now if it had quarantined a majority.
    */
   public boolean staysShutOutBy(NodeId node, long now) {
-    return now - shutOutSince.computeIfAbsent(node, any -> now) >= (GRACES_TO_END + 2) * grace;
+    return now - shutOutSince.computeIfAbsent(node, any -> now) >= (GRACES_TO_END + 4) * grace;
   }
 
   /**
