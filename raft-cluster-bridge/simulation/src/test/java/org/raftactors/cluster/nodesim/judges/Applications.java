@@ -124,12 +124,18 @@ public final class Applications {
   }
 
   /** Tells whether an application is the cause of a replica's end. */
-  static boolean explain(Site site, List<Throwable> causes) {
+  static boolean explain(Site site, Machine machine, List<Throwable> causes) {
     return causes.stream()
         .anyMatch(
             each ->
                 (each instanceof Application.Bug bug && bug.stopsItsReplica())
-                    || (isAVerdict(each) && site.anyHas(Mark.DIVERGED)));
+                    || (isAVerdict(each) && site.anyHas(Mark.DIVERGED))
+                    || (isAnotherReplay(each) && site.marks(machine).contains(Mark.DIVERGED)));
+  }
+
+  /** A replica stops by itself if it replays its log with another {@code apply} than before. */
+  private static boolean isAnotherReplay(Throwable cause) {
+    return String.valueOf(cause.getMessage()).contains("with other writes than before its start");
   }
 
   private static boolean isAVerdict(@Nullable Throwable cause) {

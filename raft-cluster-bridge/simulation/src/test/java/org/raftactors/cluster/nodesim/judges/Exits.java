@@ -168,7 +168,7 @@ public final class Exits {
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
       return; // RaftNode.start: a write waits for the answers of the other nodes.
     }
-    if (Applications.explain(site, causes)) {
+    if (Applications.explain(site, machine, causes)) {
       return; // without-recording.md, "State on the heap" and "Comparing what replicas write"
     }
     if (machine.state().explains(causes)) {

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
@@ -27,6 +29,8 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 public final class Progress {
 
   public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static final Duration LEAP_LASTS = Duration.ofSeconds(65);
 
   private static final String WRITE = "write and read";
   private static final Duration RETRY = Duration.ofMillis(500);
@@ -106,6 +110,7 @@ public final class Progress {
     demands.forEach(each -> tryUntilDone(each, open, attempt));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
+    awaitLeaps(open);
     long begun = world.now();
     if (what.equals(WRITE) && !open.isEmpty()) {
       demandHealing(open);
@@ -120,6 +125,30 @@ public final class Progress {
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  /**
+   * {@code ApplyContext.timestamp}: writes are rejected until a leap has lasted, if the clocks that
+   * have not leapt are no majority of a partition's voters.
+   */
+  private void awaitLeaps(List<Demand> open) {
+    long since = world.now() - LEAP_LASTS.toNanos();
+    Set<String> leapt =
+        site.serving().stream()
+            .filter(each -> each.clock().leaptAt() > since)
+            .map(Machine::nodeId)
+            .collect(Collectors.toSet());
+    Majorities majorities = new Majorities(site, view);
+    Predicate<Demand> mayWait =
+        demand -> {
+          Set<String> voters = majorities.listedVoters(demand.partition().id());
+          long count = voters.stream().filter(leapt::contains).count();
+          return count > 0 && 2 * count >= voters.size();
+        };
+    if (open.stream().anyMatch(mayWait)) {
+      world.count("calm that waits for a leap of clocks");
+      world.runUntil(() -> open.stream().noneMatch(mayWait), LEAP_LASTS);
+    }
   }
 
   /** A partition whose voters or keys have changed meanwhile keeps the longer patience. */

@@ -17,6 +17,7 @@ public final class MachineClock {
   private boolean stopped;
   private long wallOffsetMillis;
   private long leaptMillis;
+  private long leaptAt = Long.MIN_VALUE;
   private long aheadUntil = Long.MIN_VALUE;
 
   /** Creates correct clocks. The monotonic clock starts at any value, as a real clock does. */
@@ -57,6 +58,12 @@ public final class MachineClock {
     aheadUntil = wallOffsetMillis > 0 ? world.now() : aheadUntil;
     wallOffsetMillis += by.toMillis();
     leaptMillis += by.toSeconds() >= 5 ? by.toMillis() : 0;
+    leaptAt = by.toSeconds() >= 5 ? world.now() : leaptAt;
+  }
+
+  /** Returns the virtual time of the wall clock's last forward jump of at least 5 s. */
+  public long leaptAt() {
+    return leaptAt;
   }
 
   /** Returns the sum of the wall clock's forward jumps of at least 5 s. */
