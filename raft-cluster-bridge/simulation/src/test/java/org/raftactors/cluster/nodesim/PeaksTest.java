@@ -116,18 +116,25 @@ class PeaksTest {
     assertThat(queries()).isEqualTo(4);
   }
 
-  @Test
-  void longQueries_runOnTheNodesOfTheirCallers() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void longQueries_runOnTheNodesOfTheirCallers(int atOnce) {
     nodes.forEach(at -> cluster.propose(at, KEY + " set first")); // Each learns who leads.
     costs(ZERO, ofMillis(12));
 
-    List<Outcome> reads = offer(nodes, 60, 5, i -> read(ReadLevel.LINEARIZABLE, ofSeconds(5)));
-    cluster.nodes.pass(6);
+    List<Outcome> reads = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      Caller at = nodes.get(i % 3);
+      world.after(
+          ofMillis(20L * atOnce * (i / (3 * atOnce))).toNanos(),
+          () -> send(at, read(ReadLevel.LINEARIZABLE, ofSeconds(5)), reads));
+    }
+    cluster.nodes.pass(4);
 
-    assertServed(reads, 300, ofMillis(100));
+    assertServed(reads, 300, ofMillis(400));
     assertThat(cluster.nodes.site.machines().stream().map(it -> it.costs().queries()))
-        .as("each node's 100, less a second in which it tries the leader")
-        .filteredOn(queries -> queries >= 75)
+        .as("most of each node's 100")
+        .filteredOn(queries -> queries >= 85)
         .hasSize(3);
   }
 

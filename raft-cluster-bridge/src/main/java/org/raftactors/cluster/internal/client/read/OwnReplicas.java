@@ -20,12 +20,12 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * <p>A pause, a busy processor or a long round trip also delay answers, and the way to the leader
  * would only add to these. So the follower must be slow on average, and twice as slow as the leader
- * was.
+ * was. Long queries are slow everywhere, so one such answer of the leader brings the reads back.
  */
 public final class OwnReplicas {
 
   private static final long MEMORY = Duration.ofSeconds(1).toNanos();
-  private static final long MEMORY_OF_LEADER = Duration.ofSeconds(30).toNanos();
+  private static final long MEMORY_OF_LEADER = Duration.ofSeconds(5).toNanos();
 
   /** The part of {@code read-attempt-timeout} from which an answer is slow. */
   private static final int SLOW_DIVISOR = 200;
@@ -45,13 +45,25 @@ public final class OwnReplicas {
     }
   }
 
-  /** What the reads of one partition have met. Its lock guards the averages. */
+  /** What the reads of one partition have met. Its lock guards all changes. */
   private static final class Times {
     final Average here = new Average();
     final Average elsewhere = new Average();
 
     /** After slow answers, an overdue answer or a rejection, a known leader is preferred. */
     volatile long slowUntil;
+
+    /** The time that the replica here had taken when the leader was last preferred. */
+    long delay = Long.MAX_VALUE;
+
+    synchronized void preferLeader(long took, long now) {
+      delay = took;
+      slowUntil = now + MEMORY;
+    }
+
+    synchronized long ofLeader(long now) {
+      return now - elsewhere.sampledAt < MEMORY_OF_LEADER ? elsewhere.nanos : 0;
+    }
   }
 
   private final ClientEnvironment environment;
@@ -75,24 +87,47 @@ public final class OwnReplicas {
     return isFit && !prefersLeader ? own : null;
   }
 
-  /** Notes that a replica, here or elsewhere, has served a linearizable read. */
-  void served(PartitionId partition, boolean isHere, long askedAt) {
+  /**
+   * Returns the time that the replica here gets at least. A read may wait for half of it, and so
+   * for twice the leader's time.
+   */
+  long patience(PartitionId partition) {
+    return 4 * of(partition).ofLeader(environment.now());
+  }
+
+  /**
+   * Notes that a replica, here or elsewhere, has served a linearizable read.
+   *
+   * @return true if another replica was about as slow as the replica here
+   */
+  boolean served(PartitionId partition, boolean isHere, long askedAt) {
     long now = environment.now();
+    long took = now - askedAt;
     long slow = environment.settings().readAttemptTimeout().toNanos() / SLOW_DIVISOR;
     Times known = of(partition);
     synchronized (known) {
       (isHere ? known.here : known.elsewhere).add(askedAt, now);
-      long ofLeader =
-          now - known.elsewhere.sampledAt < MEMORY_OF_LEADER ? known.elsewhere.nanos : 0;
-      if (isHere && Math.min(now - askedAt, known.here.nanos) > Math.max(slow, 2 * ofLeader)) {
-        known.slowUntil = now + MEMORY;
+      boolean isAsSlow = !isHere && 2 * took > known.delay;
+      if (isAsSlow && now < known.slowUntil) {
+        known.slowUntil = 0;
+        known.elsewhere.nanos = Math.max(known.elsewhere.nanos, took);
+      } else if (isHere
+          && Math.min(took, known.here.nanos) > Math.max(slow, 2 * known.ofLeader(now))) {
+        known.preferLeader(took, now);
       }
+      return isAsSlow;
     }
   }
 
-  /** Notes that the replica here has rejected a read, or that its answer is overdue. */
+  /** Notes that the replica here is overdue, or has rejected a read as overloaded. */
+  void delayed(PartitionId partition, long askedAt) {
+    long now = environment.now();
+    of(partition).preferLeader(now - askedAt, now);
+  }
+
+  /** Notes that the replica here has rejected a read for another cause. */
   void failed(PartitionId partition) {
-    of(partition).slowUntil = environment.now() + MEMORY;
+    of(partition).preferLeader(Long.MAX_VALUE, environment.now());
   }
 
   private Times of(PartitionId partition) {

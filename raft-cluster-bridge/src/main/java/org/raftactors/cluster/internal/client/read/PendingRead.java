@@ -86,6 +86,8 @@ public final class PendingRead extends Addressed {
   /** The first replica that has cost this read time, by its silence or by a trouble of its own. */
   private volatile @Nullable ReplicaId failed;
 
+  private volatile boolean hasFailedHere;
+
   public PendingRead(
       Client client,
       KeySpace keys,
@@ -140,7 +142,7 @@ public final class PendingRead extends Addressed {
       return perform(course, plan.proceed(environment.now()));
     }
     listen(course); // Otherwise the next attempt could go to a leader that was just replaced.
-    return perform(course, plan.tryBriefly(own, environment.now()));
+    return perform(course, plan.tryBriefly(own, client.own().patience(to.id()), environment.now()));
   }
 
   private ReplicaId firstOf(MappedPartition to) {
@@ -314,10 +316,15 @@ public final class PendingRead extends Addressed {
     public Runnable answered(Object reply, boolean isLate) {
       ReadResult<byte[]> result = outcome(reply);
       boolean isHere = replica.path().address().hasLocalScope();
+      boolean isAsSlowAsOwn = false;
       if (result instanceof ReadResult.Answered && level.equals(ReadLevel.LINEARIZABLE)) {
-        client.own().served(on.owner().id(), isHere, askedAt);
-      } else if (result instanceof ReadResult.Rejected && isHere) {
-        client.own().failed(on.owner().id());
+        isAsSlowAsOwn = client.own().served(on.owner().id(), isHere, askedAt);
+      } else if (result instanceof ReadResult.Rejected<byte[]> no && isHere) {
+        if (no.cause().equals(RejectCause.OVERLOADED)) {
+          client.own().delayed(on.owner().id(), askedAt);
+        } else {
+          client.own().failed(on.owner().id());
+        }
       }
       if (result instanceof ReadResult.Rejected<byte[]> no) {
         if (isLate && Retries.isWorthwhile(no)) {
@@ -331,7 +338,7 @@ public final class PendingRead extends Addressed {
       if (result instanceof ReadResult.Answered<?> done && level.equals(ReadLevel.LEASE)) {
         client.holders().answered(on.owner().id(), replica, done.token().term());
       }
-      if (failed != null && !to.equals(failed)) {
+      if (failed != null && !to.equals(failed) && !(isAsSlowAsOwn && hasFailedHere)) {
         environment.standIns().served(on.owner().id(), to);
       }
       return () -> answer.complete(result);
@@ -340,7 +347,7 @@ public final class PendingRead extends Addressed {
     @Override
     public Runnable overdue() {
       if (replica.path().address().hasLocalScope()) {
-        client.own().failed(on.owner().id());
+        client.own().delayed(on.owner().id(), askedAt);
       }
       hasFailed();
       client.holders().forget(on.owner().id());
@@ -350,6 +357,7 @@ public final class PendingRead extends Addressed {
     private void hasFailed() {
       if (failed == null) {
         failed = to;
+        hasFailedHere = replica.path().address().hasLocalScope();
       }
       environment.leaders().doubt(on.owner().id(), to);
       client.routing().doubt(on.owner().id(), to);

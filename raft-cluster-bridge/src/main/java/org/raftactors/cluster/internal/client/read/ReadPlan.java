@@ -126,13 +126,14 @@ final class ReadPlan {
         : new Step.Ask(target, Math.min(timeout, deadline - now));
   }
 
-  /** Begins the plan with a replica that gets only a small part of the usual time. */
-  Step tryBriefly(ReplicaId replica, long now) {
+  /** Begins the plan with a replica that gets a small part of the usual time, or else the least. */
+  Step tryBriefly(ReplicaId replica, long leastNanos, long now) {
     postponed = target;
     target = replica;
     Step step = proceed(now);
     return step instanceof Step.Ask ask
-        ? new Step.Ask(replica, Math.min(ask.timeout(), attemptTimeout / BRIEF_DIVISOR))
+        ? new Step.Ask(
+            replica, Math.min(ask.timeout(), Math.max(leastNanos, attemptTimeout / BRIEF_DIVISOR)))
         : step;
   }
 

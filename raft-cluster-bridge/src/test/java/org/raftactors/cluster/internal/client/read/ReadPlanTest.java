@@ -72,7 +72,7 @@ class ReadPlanTest {
 
   @Test
   void brieflyTriedReplica_isLeftForTheFirstChoice() {
-    assertThat(plan.tryBriefly(TWO, 0)).isEqualTo(new ReadPlan.Step.Ask(TWO, SECOND / 20));
+    assertThat(plan.tryBriefly(TWO, 0, 0)).isEqualTo(new ReadPlan.Step.Ask(TWO, SECOND / 20));
     assertThat(plan.lost(SECOND / 20)).isEqualTo(new ReadPlan.Step.Ask(ONE, SECOND));
     assertThat(asked(plan.lost(2 * SECOND))).isEqualTo(THREE);
   }
@@ -149,7 +149,7 @@ class ReadPlanTest {
 
   @Test
   void busyReplicaThatIsTriedBriefly_doesNotShortenTheNextQueueTime() {
-    assertThat(plan.queueTime((ReadPlan.Step.Ask) plan.tryBriefly(THREE, 0)))
+    assertThat(plan.queueTime((ReadPlan.Step.Ask) plan.tryBriefly(THREE, 0, 0)))
         .isEqualTo(SECOND / 40);
 
     ReadPlan.Step next = plan.rejected(Rejected.of(RejectCause.OVERLOADED, Duration.ZERO), 0);
