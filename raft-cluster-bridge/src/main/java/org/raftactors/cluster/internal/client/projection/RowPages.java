@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
@@ -62,23 +63,15 @@ public final class RowPages {
 
   /** Returns all pages. It reads the next page while the consumer handles a page. */
   public Source<RowPage, NotUsed> all() {
-    return Source.lazySource(() -> Source.unfoldAsync(begin(RowPage.cursorAt(0)), this::unfold))
-        .mapMaterializedValue(_ -> NotUsed.getInstance());
+    return Source.unfoldAsync(RowPage.cursorAt(0), this::unfold)
+        .buffer(1, OverflowStrategy.backpressure());
   }
 
-  /** The stage has no page at the end. */
-  private CompletionStage<Optional<RowPage>> begin(byte[] cursor) {
+  private CompletionStage<Optional<Pair<byte[], RowPage>>> unfold(byte[] cursor) {
     return cursor.length == 0
         ? CompletableFuture.completedFuture(Optional.empty())
-        : at(cursor).thenApply(page -> Optional.of(page.result()));
-  }
-
-  /**
-   * Begins the next read before it passes a page on, because the consumer then keeps the stream.
-   */
-  private CompletionStage<Optional<Pair<CompletionStage<Optional<RowPage>>, RowPage>>> unfold(
-      CompletionStage<Optional<RowPage>> reading) {
-    return reading.thenApply(read -> read.map(page -> Pair.create(begin(page.next()), page)));
+        : at(cursor)
+            .thenApply(page -> Optional.of(Pair.create(page.result().next(), page.result())));
   }
 
   /** Reads the page at a cursor from its present owner, and follows a split or merge. */
