@@ -26,6 +26,11 @@ record IdempotencyKey(String text, boolean isQuoted, Optional<Instant> end) {
   private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\[\"\\\\])*+)\"");
   private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 
+  /** A UUID of version 4 or 7. Part of the stored format, because it decides a fingerprint. */
+  private static final Pattern RANDOM =
+      Pattern.compile(
+          "\\p{XDigit}{8}-\\p{XDigit}{4}-[47]\\p{XDigit}{3}-\\p{XDigit}{4}-\\p{XDigit}{12}");
+
   /** Reads the header, or throws an {@code IllegalArgumentException} with a text for the caller. */
   static IdempotencyKey of(WebRequest request) {
     String sent = new String(request.header(HEADER).orElse("").getBytes(ISO_8859_1), UTF_8);
@@ -61,6 +66,10 @@ record IdempotencyKey(String text, boolean isQuoted, Optional<Instant> end) {
   private static IllegalArgumentException refusal(String rule, String sent) {
     return new IllegalArgumentException(
         "The header " + HEADER + " " + rule + ", but is '" + sent + "'.");
+  }
+
+  boolean isRandom() {
+    return RANDOM.matcher(text).matches();
   }
 
   String quoted() {

@@ -75,7 +75,9 @@ public class WebRequest {
   /**
    * Names the authenticated caller, so that its ids are separate from those of other callers. Call
    * this before a write or {@link #id}. Without a name, all callers share their ids, and a retry
-   * must repeat the headers {@code Authorization} and {@code X-API-Key}.
+   * must repeat the headers {@code Authorization} and {@code X-API-Key}. Unless its id is a random
+   * UUID, it must also repeat any session of Spring. Callers that differ in anything else, such as
+   * a cookie, get the first one's answer if they send the same request with the same id.
    *
    * @param name the same in every retry, such as the number of a customer, and so never a token
    * @return this request
@@ -154,6 +156,11 @@ public class WebRequest {
   @Override
   public String toString() {
     return line;
+  }
+
+  /** {@return the id of the session that the caller has sent, if the server has sessions} */
+  protected Optional<String> session() {
+    return Optional.empty();
   }
 
   /** Returns the name of the caller, which is empty if there is none. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.internal.core.once.Fingerprints;
@@ -30,6 +31,9 @@ import org.raftactors.internal.core.once.Outcome;
  * <p>A write in quotes reserves the first id instead of using it, which leads a retry without
  * quotes to the second id. An id whose holder is unknown is never passed. The write gets its result
  * if the content is the same, and is refused otherwise.
+ *
+ * <p>An unnamed caller may have got its credentials or its session after its first attempt. So its
+ * write also gets the result of one that lacked them.
  */
 final class WebWrite<C, R> {
 
@@ -48,7 +52,8 @@ final class WebWrite<C, R> {
   /** The fingerprint of release 0.8.0, and of a request without a caller and credentials. */
   private final long ofContent;
 
-  private final long own;
+  /** The fingerprints that an earlier attempt may have had. The first is that of this attempt. */
+  private final List<Long> own;
 
   WebWrite(
       RaftClient<C, ?, R> client,
@@ -68,10 +73,16 @@ final class WebWrite<C, R> {
     this.ofContent = RequestId.fingerprintOf(request.idContent());
     if (hasCaller) {
       String id = ids.get(WITH_CALLER);
-      this.own = Fingerprints.ofCaller(hash(id), hash(ofContent + " " + id));
+      this.own = List.of(Fingerprints.ofCaller(hash(id), hash(ofContent + " " + id)), ofContent);
     } else { // Other credentials may be those of another caller, or renewed ones of the same.
       String credentials = request.credentials();
-      this.own = credentials.isEmpty() ? ofContent : hash(ofContent + " " + credentials);
+      // A node may replace a session between two attempts, and no two callers draw the same id.
+      String session = header.isRandom() ? "" : request.session().map("\n\n"::concat).orElse("");
+      this.own =
+          Stream.of(credentials + session, credentials, "")
+              .distinct()
+              .map(text -> text.isEmpty() ? ofContent : hash(ofContent + " " + text))
+              .toList();
     }
   }
 
@@ -90,31 +101,51 @@ final class WebWrite<C, R> {
 
   /** Release 0.8.0 gives a repeatable write no id, so this needs none of the three. */
   CompletionStage<ProposalResult<R>> onceAs(String part) {
-    return propose(part + "\n\n" + ids.get(WITH_CALLER), hasCaller ? ofContent : own);
+    return proposeWithCaller(part + "\n\n" + ids.get(WITH_CALLER));
+  }
+
+  private CompletionStage<ProposalResult<R>> proposeWithCaller(String id) {
+    return hasCaller ? propose(id, ofContent) : proposeFrom(id, 0);
+  }
+
+  /** Tries the own fingerprints from a place on, until one fits. */
+  private CompletionStage<ProposalResult<R>> proposeFrom(String id, int first) {
+    return ifReused(propose(id, own.get(first)), reused -> proposeAfter(id, first, reused));
+  }
+
+  private CompletionStage<ProposalResult<R>> proposeAfter(
+      String id, int refused, RequestIdReusedException reused) {
+    return refused + 1 < own.size() ? proposeFrom(id, refused + 1) : failedFuture(reused);
   }
 
   private CompletionStage<ProposalResult<R>> propose(int place) {
     if (place == WITH_CALLER) {
-      return propose(ids.get(place), hasCaller ? ofContent : own);
+      return proposeWithCaller(ids.get(place));
     }
-    return propose(ids.get(place), own)
-        .exceptionallyCompose(
-            failure ->
-                (failure instanceof CompletionException ? failure.getCause() : failure)
-                        instanceof RequestIdReusedException reused
-                    ? afterMismatch(place, reused)
-                    : failedFuture(failure));
+    return ifReused(
+        propose(ids.get(place), own.getFirst()), reused -> afterMismatch(place, reused));
+  }
+
+  private CompletionStage<ProposalResult<R>> ifReused(
+      CompletionStage<ProposalResult<R>> attempt,
+      Function<RequestIdReusedException, CompletionStage<ProposalResult<R>>> next) {
+    return attempt.exceptionallyCompose(
+        failure ->
+            (failure instanceof CompletionException ? failure.getCause() : failure)
+                    instanceof RequestIdReusedException reused
+                ? next.apply(reused)
+                : failedFuture(failure));
   }
 
   private CompletionStage<ProposalResult<R>> afterMismatch(
       int place, RequestIdReusedException reused) {
     long holder = reused.holder;
-    boolean isOfAnother = hasCaller && Fingerprints.haveOtherCallers(own, holder);
+    boolean isOfAnother = hasCaller && Fingerprints.haveOtherCallers(own.getFirst(), holder);
     if (holder == Fingerprints.RESERVED || (isOfAnother && holder != ofContent)) {
       // If the id has just expired, a concurrent copy may take it, so this copy begins again.
       return hold(place, holder, kind -> kind == DONE ? propose(place + 1) : once());
     }
-    return own == ofContent ? failedFuture(reused) : propose(ids.get(place), ofContent);
+    return proposeAfter(ids.get(place), 0, reused);
   }
 
   private CompletionStage<ProposalResult<R>> propose(String id, long fingerprint) {

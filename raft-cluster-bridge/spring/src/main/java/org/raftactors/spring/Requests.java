@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ final class Requests {
 
   /** A request that notes whether its route has begun a write. */
   static final class Current extends WebRequest {
+    private final @Nullable String session;
     volatile boolean hasWrite;
 
     private Current(HttpServletRequest servlet, byte[] body) {
@@ -61,6 +63,12 @@ final class Requests {
           Objects.requireNonNullElse(servlet.getQueryString(), ""),
           body,
           headers(servlet)::get);
+      this.session = servlet.getRequestedSessionId();
+    }
+
+    @Override
+    protected Optional<String> session() {
+      return Optional.ofNullable(session);
     }
 
     Current writing() {
@@ -115,10 +123,7 @@ final class Requests {
   /** The server reuses its request after the answer, so later steps must not read from it. */
   private static Map<String, @Nullable String> headers(HttpServletRequest servlet) {
     Map<String, @Nullable String> headers = new HashMap<>();
-    // A session may identify the caller, although only the application knows that caller's name.
-    String authorization = servlet.getHeader("Authorization");
-    headers.put(
-        "Authorization", authorization != null ? authorization : servlet.getRequestedSessionId());
+    headers.put("Authorization", servlet.getHeader("Authorization"));
     headers.put("X-API-Key", servlet.getHeader("X-API-Key"));
     headers.put("Request-Timeout-Ms", servlet.getHeader("Request-Timeout-Ms"));
     headers.put("Idempotency-Until", servlet.getHeader("Idempotency-Until"));

@@ -98,6 +98,37 @@ class ControllersTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"add, X-Other", "add, Authorization", "repeatable, X-Other", "repeatable, X-API-Key"})
+  void retry_getsTheFirstAnswer_ifTheFirstAttemptHasMadeItsSession(String route, String header) {
+    String one = add("new session " + route + header, 1);
+    for (String cookie : List.of("none=1", "JSESSIONID=made")) {
+      assertThat(answer("/" + route, one, ID, "1", header, "same", "Cookie", cookie))
+          .isEqualTo("200 {\"sum\":1}");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"add", "repeatable"})
+  void retryWithARandomId_getsTheFirstAnswer_afterANodeHasReplacedItsSession(String route) {
+    String one = add("lost session " + route, 1);
+    String id = "0b0e8f6c-52d1-4c7e-9a35-6f1d2c3b4a59";
+    for (String cookie : List.of("JSESSIONID=lost", "JSESSIONID=made", "none=1")) {
+      assertThat(answer("/" + route, one, ID, id, "Cookie", cookie)).isEqualTo("200 {\"sum\":1}");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"add", "repeatable"})
+  void id_isNotShared_betweenSessionsBehindOneAuthorization(String route) {
+    String one = add("gateway " + route, 1);
+    String path = "/" + route;
+    assertThat(answer(path, one, ID, "1", "Authorization", "all", "Cookie", "JSESSIONID=ann"))
+        .isEqualTo("200 {\"sum\":1}");
+    assertThat(answer(path, one, ID, "1", "Authorization", "all", "Cookie", "JSESSIONID=bob"))
+        .startsWith("422 ");
+  }
+
   @Test
   void header_isOneId_withAndWithoutQuotes() {
     assertThat(answer("/add", add("quotes", 1), ID, "\"k\"")).isEqualTo("200 {\"sum\":1}");
