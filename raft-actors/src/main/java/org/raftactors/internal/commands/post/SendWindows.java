@@ -105,11 +105,12 @@ public final class SendWindows {
     }
     long now = nanos.getAsLong();
     windows.values().removeIf(window -> window.backlog == null && now - window.usedAt > MEMORY);
-    waitsLongUntil = now - waitingSince > LONG_WAIT ? now + LONGEST_PAUSE : waitsLongUntil;
     if (now > waitsLongUntil || admitted * 1e9 > FEW_LETTERS_A_SECOND * (double) (now - servedAt)) {
       servedAt = now;
       admitted = 0;
     }
+    // This comes second, so that the time before the first long wait is no time of starving.
+    waitsLongUntil = now - waitingSince > LONG_WAIT ? now + LONGEST_PAUSE : waitsLongUntil;
     boolean isFull = false;
     for (Window window : windows.values()) {
       window.beginRound(now);

@@ -103,6 +103,16 @@ class SendWindowsTest {
   }
 
   @Test
+  void window_growsWithoutARefusal_ifAnIdlePartitionBeginsWithALongWait() {
+    deliver(1, 120, 10);
+    now += 60_000 * MILLIS;
+    waited = 600 * MILLIS;
+
+    assertThat(deliver(150, 120, 10)).isGreaterThan(1_000);
+    assertThat(refusals).isZero();
+  }
+
+  @Test
   void slowWindow_refusesNobody_whileThePartitionSendsMuchElsewhere() {
     waited = 1_500 * MILLIS;
     for (int i = 0; i < 60; i++) {
