@@ -22,6 +22,8 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.internal.support.monitoring.FailureCode;
 import org.raftactors.internal.support.monitoring.Monitor;
 
 /**
@@ -130,12 +132,19 @@ public final class Applications {
             each ->
                 (each instanceof Application.Bug bug && bug.stopsItsReplica())
                     || (isAVerdict(each) && site.anyHas(Mark.DIVERGED))
-                    || (isAnotherReplay(each) && site.marks(machine).contains(Mark.DIVERGED)));
+                    || (isAnotherReplay(each) && replaysWithAChangedApply(site, machine)));
   }
 
   /** A replica stops by itself if it replays its log with another {@code apply} than before. */
   private static boolean isAnotherReplay(Throwable cause) {
-    return String.valueOf(cause.getMessage()).contains("with other writes than before its start");
+    return cause instanceof FailureCode.Carrier it && it.code() == FailureCode.REPLAY_DIFFERS;
+  }
+
+  /** A snapshot that has misled a machine is no excuse, and a recorded log runs no apply. */
+  private static boolean replaysWithAChangedApply(Site site, Machine machine) {
+    return site.marks(machine).contains(Mark.DIVERGED)
+        && site.part(Applications.class).changed == machine
+        && !Recording.isIn(machine.settings());
   }
 
   private static boolean isAVerdict(@Nullable Throwable cause) {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
@@ -20,6 +19,7 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.internal.support.process.SteadyClock;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
@@ -31,6 +31,7 @@ public final class Progress {
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final Duration LEAP_LASTS = Duration.ofSeconds(65);
+  private static final long SMALL_LEAP_MILLIS = 1_000;
 
   private static final String WRITE = "write and read";
   private static final Duration RETRY = Duration.ofMillis(500);
@@ -106,11 +107,26 @@ public final class Progress {
       List<String> among,
       BiFunction<NodeProcess, String, CompletableFuture<Boolean>> attempt) {
     List<Demand> demands = demands(among);
-    List<Demand> open = new ArrayList<>(demands);
-    demands.forEach(each -> tryUntilDone(each, open, attempt));
-    world.trace().add("progress", "demanded: " + open);
-    world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
-    awaitLeaps(open);
+    long began = world.now();
+    Predicate<Demand> awaitsALeap = demand -> awaitsALeap(demand, began);
+    List<Demand> held = new ArrayList<>(demands.stream().filter(awaitsALeap).toList());
+    List<Demand> open = new ArrayList<>(demands.stream().filter(it -> !held.contains(it)).toList());
+    demands.forEach(each -> tryUntilDone(each, held.contains(each) ? held : open, attempt));
+    world.trace().add("progress", "demanded: " + open + (held.isEmpty() ? "" : ", later " + held));
+    boolean isAnyOpen = !open.isEmpty() || !held.isEmpty();
+    world.count(isAnyOpen ? "calm with a majority" : "calm without a majority");
+    judge(what, open);
+    if (!held.isEmpty()) {
+      world.count("calm that waits for a leap of clocks");
+      while (world.now() < began + LEAP_LASTS.toNanos() && held.stream().anyMatch(awaitsALeap)) {
+        world.runUntil(held::isEmpty, RETRY);
+      }
+      judge(what, held);
+    }
+    return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  private void judge(String what, List<Demand> open) {
     long begun = world.now();
     if (what.equals(WRITE) && !open.isEmpty()) {
       demandHealing(open);
@@ -124,31 +140,37 @@ public final class Progress {
         Standstill.fail(site, "progress", "no " + what + " of " + open + " within " + PATIENCE);
       }
     }
-    return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
   }
 
   /**
-   * {@code ApplyContext.timestamp}: writes are rejected until a leap has lasted, if the clocks that
-   * have not leapt are no majority of a partition's voters.
+   * monitoring.md: writes are rejected while a leap that has not lasted would move the time of a
+   * majority of the voters. Half of them move it only if another clock is already ahead of theirs.
    */
-  private void awaitLeaps(List<Demand> open) {
-    long since = world.now() - LEAP_LASTS.toNanos();
-    Set<String> leapt =
+  private boolean awaitsALeap(Demand demand, long began) {
+    List<Machine> leapt =
         site.serving().stream()
-            .filter(each -> each.clock().leaptAt() > since)
-            .map(Machine::nodeId)
-            .collect(Collectors.toSet());
-    Majorities majorities = new Majorities(site, view);
-    Predicate<Demand> mayWait =
-        demand -> {
-          Set<String> voters = majorities.listedVoters(demand.partition().id());
-          long count = voters.stream().filter(leapt::contains).count();
-          return count > 0 && 2 * count >= voters.size();
-        };
-    if (open.stream().anyMatch(mayWait)) {
-      world.count("calm that waits for a leap of clocks");
-      world.runUntil(() -> open.stream().noneMatch(mayWait), LEAP_LASTS);
+            .filter(each -> each.clock().leaptAt() > began - LEAP_LASTS.toNanos())
+            .filter(each -> each.clock().millis() > believedMillis(each) + SMALL_LEAP_MILLIS)
+            .toList();
+    if (leapt.isEmpty()) {
+      return false;
     }
+    Set<String> voters = new Majorities(site, view).listedVoters(demand.partition().id());
+    List<Machine> own = leapt.stream().filter(each -> voters.contains(each.nodeId())).toList();
+    if (own.isEmpty() || 2 * own.size() < voters.size()) {
+      return false;
+    }
+    long earliest = own.stream().mapToLong(Progress::believedMillis).min().orElseThrow();
+    long notAhead =
+        site.serving().stream()
+            .filter(each -> voters.contains(each.nodeId()) && !own.contains(each))
+            .filter(each -> believedMillis(each) <= earliest + SMALL_LEAP_MILLIS)
+            .count();
+    return 2 * notAhead < voters.size();
+  }
+
+  private static long believedMillis(Machine machine) {
+    return SteadyClock.of(machine.process().process()).millis();
   }
 
   /** A partition whose voters or keys have changed meanwhile keeps the longer patience. */
