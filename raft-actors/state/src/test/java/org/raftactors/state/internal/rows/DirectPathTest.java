@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
+import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.internal.actor.machine.applying.EntryApplier;
 import org.raftactors.internal.actor.machine.applying.EntryContext;
@@ -247,7 +248,7 @@ class DirectPathTest {
   }
 
   @Test
-  void dueCommands_areReadAsForEachKeyAlone() {
+  void dueCommands_areReadAsForEachKeyAlone_acrossTheSpacesOfMerges() throws IOException {
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 400; i++) {
       String key = "k" + random.nextInt(1 + random.nextInt(200));
@@ -256,6 +257,10 @@ class DirectPathTest {
       leader.run(TestReplica.step(it -> it.of(key).schedule(name, time, name)));
     }
     for (int round = 0; round < 50; round++) {
+      if (round % 10 == 9) {
+        long first = 3 * random.nextLong(1L << 62);
+        splitAndMerge(new KeyRange(TestNode.KEYS, first, first + (1L << 61)));
+      }
       List<String> keys = random.ints(round + 1, 0, 200).mapToObj(i -> "k" + i).toList();
 
       var together = leader.post.timetable().dueOf(keys, 2);
@@ -266,6 +271,18 @@ class DirectPathTest {
         assertThat(together.get(key)).usingRecursiveComparison().isEqualTo(alone);
       }
     }
+  }
+
+  /** Moves the rows of a range into a new space. */
+  private void splitAndMerge(KeyRange range) throws IOException {
+    TestReplica part = new TestReplica(leader.replica.machine.split(range));
+    leader.replica.nextEntry();
+    leader.replica.end();
+    TestReplica child = node.temporary().restore(1, part.snapshot());
+    part.close();
+    leader.replica.machine.merge(node.temporary().restore(1, child.snapshot()).machine, range);
+    leader.replica.nextEntry();
+    leader.replica.end();
   }
 
   @Test
