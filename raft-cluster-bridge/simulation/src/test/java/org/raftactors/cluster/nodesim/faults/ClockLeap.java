@@ -2,7 +2,9 @@ package org.raftactors.cluster.nodesim.faults;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -67,6 +69,10 @@ public enum ClockLeap implements Action {
     private final Occasion on;
     private final List<Machine> machines;
     private final List<NodeProcess> witnesses;
+
+    /** A machine stays here when its process ends, because a leader remembers its clock. */
+    private final Set<Machine> started = new HashSet<>();
+
     private boolean lasts;
 
     Leap(Occasion on) {
@@ -76,11 +82,10 @@ public enum ClockLeap implements Action {
     }
 
     boolean couldConvinceAMajority() {
-      long started =
-          machines.stream()
-              .filter(each -> each.process() != null && !witnesses.contains(each.process()))
-              .count();
-      return 2 * started >= on.site().fewestVoters();
+      machines.stream()
+          .filter(each -> each.process() != null && !witnesses.contains(each.process()))
+          .forEach(started::add);
+      return 2 * started.size() >= on.site().fewestVoters();
     }
 
     void begin() {
