@@ -3,12 +3,14 @@ package org.raftactors.internal.support.codec.cbor;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.ContainerSerializer;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.ResolvableSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
@@ -46,9 +48,7 @@ final class CborOrder extends BeanSerializerModifier {
       CollectionType type,
       BeanDescription description,
       JsonSerializer<?> serializer) {
-    return SHUFFLED.contains(type.getRawClass()) || type.hasRawClass(HashSet.class)
-        ? new Sorting(serializer)
-        : serializer;
+    return sortingFor(type, serializer);
   }
 
   @Override
@@ -57,7 +57,14 @@ final class CborOrder extends BeanSerializerModifier {
       MapType type,
       BeanDescription description,
       JsonSerializer<?> serializer) {
-    return SHUFFLED.contains(type.getRawClass()) ? new Sorting(serializer) : serializer;
+    return sortingFor(type, serializer);
+  }
+
+  /** Jackson goes by the declared type, such as {@code Map}, if the elements have subtypes. */
+  private static JsonSerializer<?> sortingFor(JavaType type, JsonSerializer<?> serializer) {
+    boolean maySort =
+        type.hasRawClass(HashSet.class) || SHUFFLED.stream().anyMatch(type::isTypeOrSuperTypeOf);
+    return maySort ? new Sorting(type, serializer) : serializer;
   }
 
   /** Returns a set or map in the order in which it is written. */
@@ -88,21 +95,48 @@ final class CborOrder extends BeanSerializerModifier {
     return key == null ? Void.class : key.getClass();
   }
 
-  /** Gives Jackson's own serializer a sorted copy. */
-  private static final class Sorting extends JsonSerializer<Object>
+  /** Gives Jackson's own serializer a sorted copy, and the subtypes that a field declares. */
+  private static final class Sorting extends ContainerSerializer<Object>
       implements ContextualSerializer, ResolvableSerializer {
 
+    private static final long serialVersionUID = 1L;
+
+    private final JavaType type;
     private final JsonSerializer<Object> delegate;
 
     @SuppressWarnings("unchecked") // It takes any collection, or any map.
-    Sorting(JsonSerializer<?> delegate) {
+    Sorting(JavaType type, JsonSerializer<?> delegate) {
+      super(type);
+      this.type = type;
       this.delegate = (JsonSerializer<Object>) delegate;
+    }
+
+    @Override
+    public JavaType getContentType() {
+      return type.getContentType();
+    }
+
+    @Override
+    public @Nullable JsonSerializer<?> getContentSerializer() {
+      return delegate instanceof ContainerSerializer<?> own ? own.getContentSerializer() : null;
+    }
+
+    @Override
+    public boolean hasSingleElement(Object value) {
+      return delegate instanceof ContainerSerializer<Object> own && own.hasSingleElement(value);
+    }
+
+    @Override
+    protected ContainerSerializer<?> _withValueTypeSerializer(TypeSerializer types) {
+      return delegate instanceof ContainerSerializer<?> own
+          ? new Sorting(type, own.withValueTypeSerializer(types))
+          : this;
     }
 
     @Override
     public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      delegate.serialize(inOrder(value), out, provider);
+      delegate.serialize(asWritten(value), out, provider);
     }
 
     /** Does not sort, because a copy would have another type id. */
@@ -121,7 +155,7 @@ final class CborOrder extends BeanSerializerModifier {
     @Override
     public JsonSerializer<?> createContextual(
         SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
-      return new Sorting(provider.handlePrimaryContextualization(delegate, property));
+      return new Sorting(type, provider.handlePrimaryContextualization(delegate, property));
     }
 
     @Override

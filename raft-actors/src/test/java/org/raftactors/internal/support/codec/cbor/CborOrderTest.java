@@ -59,6 +59,31 @@ class CborOrderTest {
     }
   }
 
+  record Stock(
+      Map<String, Item> named,
+      @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+          @JsonSubTypes(@JsonSubTypes.Type(value = Crate.class, name = "crate"))
+          Map<String, Load> loads) {}
+
+  interface Load {}
+
+  record Crate(int size) implements Load {}
+
+  @Test
+  void mapsWhoseValuesHaveSubtypes_areWrittenSorted() {
+    Map<String, Item> named = new TreeMap<>();
+    Map<String, Load> loads = new TreeMap<>();
+    WORDS.forEach(word -> named.put(word, new Box(word.length())));
+    WORDS.forEach(word -> loads.put(word, new Crate(word.length())));
+    Codec<Stock> codec = CborCodec.evolving(Stock.class);
+
+    byte[] bytes = codec.encode(new Stock(Map.copyOf(named), Map.copyOf(loads)));
+
+    Stock read = codec.decode(bytes, 0, bytes.length);
+    assertThat(read.named()).containsExactlyEntriesOf(named);
+    assertThat(read.loads()).containsExactlyEntriesOf(loads);
+  }
+
   @Test
   void otherCollections_keepTheirOrder() {
     Codec<Words> codec = CborCodec.evolving(Words.class);
