@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class ClusterRequestsTest {
   }
 
   @Test
+  @DisplayName("S-6: a joining node is told why it is refused")
   void nodes_joinAreDrainedAndLeave_unlessTheyReplaceAnUnknownNode() {
     cluster.join("n5", "n9", "n1");
     assertThatThrownBy(() -> done(cluster.get("n5").started()))
