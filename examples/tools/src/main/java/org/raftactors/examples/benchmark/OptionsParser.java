@@ -189,7 +189,13 @@ final class OptionsParser {
   private OptionsParser() {}
 
   static Options parse(List<String> arguments) {
+    return parse(arguments, List.of());
+  }
+
+  /** The JVM options of another run can have any form, and so are not read as arguments. */
+  static Options parse(List<String> arguments, List<String> inheritedJvmOptions) {
     OptionsParser parser = new OptionsParser();
+    parser.jvm.addAll(inheritedJvmOptions);
     Predicate<String> ofJvm = name -> name.startsWith("-D") || name.startsWith("-X");
     arguments.stream().filter(ofJvm).forEach(parser.jvm::add);
     parser.given.addAll(

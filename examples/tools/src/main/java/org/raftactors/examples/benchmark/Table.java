@@ -137,7 +137,7 @@ final class Table {
   }
 
   /** Returns the options of one turn, which is a run of another scenario. */
-  private Options part(String line, String... more) {
+  Options part(String line, String... more) {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
     arguments.addAll(List.of(more));
     arguments.add("--prewarm=" + options.prewarmSeconds());
@@ -147,8 +147,7 @@ final class Table {
     if (options.keep()) {
       arguments.add("--keep");
     }
-    arguments.addAll(options.jvm());
-    return OptionsParser.parse(arguments);
+    return OptionsParser.parse(arguments, options.jvm());
   }
 
   private boolean plainActors(Options part) throws Exception {

@@ -58,6 +58,19 @@ class TableTest {
   }
 
   @Test
+  void turn_getsEveryJvmOptionOfTheTable() {
+    System.setProperty("benchmark.node-options", "--enable-native-access=ALL-UNNAMED -Xmx1g");
+    try {
+      Table table = new Table(Options.parse("--scenario=table", "-Dx=y"), results);
+
+      assertThat(table.part("--mode client").jvm())
+          .containsExactly("--enable-native-access=ALL-UNNAMED", "-Xmx1g", "-Dx=y");
+    } finally {
+      System.clearProperty("benchmark.node-options");
+    }
+  }
+
+  @Test
   void ratio_isTheMedianOfTheRatiosWithinEachRound() {
     int[][] rates = {{100, 400}, {200, 100}, {900, 300}}; // The medians' ratio would be 2/3.
     for (int i = 0; i < rates.length; i++) {
