@@ -103,7 +103,7 @@ final class OperationSides {
         "backup",
         mebibytes,
         s -> {
-          JsonNode figures = s.cluster(Rig.SIZED).nodes().ask("backup", file(s));
+          JsonNode figures = backUp(s);
           double size = Files.size(file(s)) / MEBIBYTE;
           String remark =
               "%s MiB took %s ms, and the slowest write %s."
@@ -133,7 +133,7 @@ final class OperationSides {
   }
 
   private static ObjectNode restore(FeatureSystems s, int values) throws Exception {
-    s.cluster(Rig.SIZED).nodes().ask("backup", file(s));
+    backUp(s);
     StateNodes nodes = s.newNodes();
     try {
       long began = System.nanoTime();
@@ -158,6 +158,12 @@ final class OperationSides {
     } finally {
       nodes.kill();
     }
+  }
+
+  /** A node never writes a backup over another file. */
+  private static JsonNode backUp(FeatureSystems s) throws Exception {
+    Files.deleteIfExists(file(s));
+    return s.cluster(Rig.SIZED).nodes().ask("backup", file(s));
   }
 
   private static Path file(FeatureSystems s) {
