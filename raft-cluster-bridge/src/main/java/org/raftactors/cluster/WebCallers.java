@@ -71,7 +71,9 @@ public final class WebCallers<C, Q, R> {
   private static final Duration USUAL_WAIT = Duration.ofMillis(250);
   private static final WebReply REUSED =
       WebReply.of(
-          422, "This Idempotency-Key was used for another request, or with other credentials.");
+          422,
+          "This Idempotency-Key was used for another request, or with other credentials or"
+              + " headers.");
   private static final WebReply BUSY = WebReply.rejected("this node is overloaded");
   private static final WebReply WAIT_ENDED = WebReply.askAgain("this node is stopping");
   private static final WebReply NO_OUTCOME =
@@ -154,6 +156,8 @@ public final class WebCallers<C, Q, R> {
     } catch (IllegalArgumentException e) {
       return refuse(String.valueOf(e.getMessage()));
     }
+    // The route can read further headers while this write waits for its place.
+    List<String> identities = request.identities(header);
     return completedFuture(command)
         .thenCompose(
             any -> {
@@ -165,7 +169,8 @@ public final class WebCallers<C, Q, R> {
                   false,
                   client.hosted().deadline(),
                   (same, within) -> {
-                    var write = new WebWrite<>(client, request, header, key, command, within);
+                    var write =
+                        new WebWrite<>(client, request, header, identities, key, command, within);
                     return (part == null ? write.once() : write.onceAs(part))
                         .thenApply(outcome -> WebReply.ofWrite(outcome, ofResult));
                   });

@@ -5,13 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,11 @@ public class WebRequest {
   /** No text in UTF-8 has this byte. */
   private static final int SEPARATOR = 0xFF;
 
+  /** These headers have rules of their own, or differ in each attempt. */
+  private static final Pattern NOT_NOTED =
+      Pattern.compile(
+          "authorization|x-api-key|idempotency-(key|until)|request-timeout-ms|trace(parent|state)");
+
   private final String line;
   private final String query;
   private final byte[] body;
@@ -34,6 +43,7 @@ public class WebRequest {
   private final CompletableFuture<Void> abandoned = new CompletableFuture<>();
   private final CompletableFuture<Void> waitsEnded = new CompletableFuture<>();
   private final Map<List<Object>, Integer> writes = new HashMap<>();
+  private final SortedMap<String, String> readHeaders = new ConcurrentSkipListMap<>();
   private final AtomicInteger uncommitted = new AtomicInteger();
   private volatile String caller = "";
   private volatile boolean isCallerUsed;
@@ -64,20 +74,27 @@ public class WebRequest {
   }
 
   /**
-   * {@return the value of a header}
+   * {@return the value of a header} For a caller {@linkplain #withCaller without a name}, a header
+   * that you read before a write is part of the request that a retry must repeat.
    *
    * @param name the name of the header
    */
   public Optional<String> header(String name) {
-    return Optional.ofNullable(headers.apply(name));
+    String value = headers.apply(name);
+    String lower = name.toLowerCase(Locale.ROOT);
+    if (value != null && !NOT_NOTED.matcher(lower).matches()) {
+      readHeaders.put(lower, value);
+    }
+    return Optional.ofNullable(value);
   }
 
   /**
    * Names the authenticated caller, so that its ids are separate from those of other callers. Call
    * this before a write or {@link #id}. Without a name, all callers share their ids, and a retry
    * must repeat the headers {@code Authorization} and {@code X-API-Key}. Unless its id is a random
-   * UUID, it must also repeat any session of Spring. Callers that differ in anything else, such as
-   * a cookie, get the first one's answer if they send the same request with the same id.
+   * UUID, it must also repeat any session of Spring, and each header that the route has read,
+   * except for those of W3C Trace Context. Callers that differ in anything else get the first one's
+   * answer if they send the same request with the same id.
    *
    * @param name the same in every retry, such as the number of a customer, and so never a token
    * @return this request
@@ -168,11 +185,23 @@ public class WebRequest {
     return caller;
   }
 
-  /** Returns what may identify a caller that has no name. A partition keeps a hash of this text. */
-  String credentials() {
-    return Stream.of("Authorization", "X-API-Key")
-        .flatMap(name -> header(name).stream())
-        .collect(Collectors.joining("\n"));
+  /**
+   * Returns the texts that may have identified a caller without a name in any attempt, beginning
+   * with that of this one. An earlier attempt may have lacked the session, the headers that the
+   * route has read, or the credentials. A partition keeps a hash of the first text.
+   */
+  List<String> identities(IdempotencyKey id) {
+    String credentials =
+        Stream.of("Authorization", "X-API-Key")
+            .flatMap(name -> header(name).stream())
+            .collect(Collectors.joining("\n"));
+    if (id.isRandom()) { // No two callers draw the same id, and the other values can be renewed.
+      return List.of(credentials, "");
+    }
+    var read = new StringBuilder(credentials);
+    readHeaders.forEach((name, value) -> read.append('\n').append(name).append(": ").append(value));
+    String ofSession = session().map("\n\n"::concat).orElse("");
+    return List.of(read + ofSession, read.toString(), credentials, "");
   }
 
   /** Notes that a write begins. Only a committed write reaches the returned function. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.internal.core.once.Fingerprints;
@@ -32,8 +31,8 @@ import org.raftactors.internal.core.once.Outcome;
  * quotes to the second id. An id whose holder is unknown is never passed. The write gets its result
  * if the content is the same, and is refused otherwise.
  *
- * <p>An unnamed caller may have got its credentials or its session after its first attempt. So its
- * write also gets the result of one that lacked them.
+ * <p>The fingerprint of an unnamed caller includes one of its {@linkplain WebRequest#identities
+ * identities}. Its write gets the result of an attempt that had any of them.
  */
 final class WebWrite<C, R> {
 
@@ -59,6 +58,7 @@ final class WebWrite<C, R> {
       RaftClient<C, ?, R> client,
       WebRequest request,
       IdempotencyKey header,
+      List<String> identities,
       String key,
       C command,
       Duration within) {
@@ -75,11 +75,8 @@ final class WebWrite<C, R> {
       String id = ids.get(WITH_CALLER);
       this.own = List.of(Fingerprints.ofCaller(hash(id), hash(ofContent + " " + id)), ofContent);
     } else { // Other credentials may be those of another caller, or renewed ones of the same.
-      String credentials = request.credentials();
-      // A node may replace a session between two attempts, and no two callers draw the same id.
-      String session = header.isRandom() ? "" : request.session().map("\n\n"::concat).orElse("");
       this.own =
-          Stream.of(credentials + session, credentials, "")
+          identities.stream()
               .distinct()
               .map(text -> text.isEmpty() ? ofContent : hash(ofContent + " " + text))
               .toList();

@@ -20,8 +20,9 @@ import org.raftactors.cluster.WebRequest;
  * {@code ReadResult} that a controller returns gets the usual statuses, too.
  *
  * <p>An id belongs to the request's principal, so the ids of two signed-in callers are separate.
- * Without a principal, a retry must repeat its credentials, and also its session unless its id is a
- * random UUID.
+ * Without a principal, a retry must repeat its credentials. Unless its id is a random UUID, it must
+ * also repeat its session, and each single header and cookie that the controller takes as a
+ * parameter. If you learn the caller in another way, as in a filter, use {@link #withCaller}.
  *
  * <p>The methods find the request by their thread. In a later stage, use the result of {@link
  * #forRequest}. Functions and conditions run on the client's threads, and must not block.

@@ -56,13 +56,14 @@ final class Requests {
     private final @Nullable String session;
     volatile boolean hasWrite;
 
-    private Current(HttpServletRequest servlet, byte[] body) {
+    private Current(HttpServletRequest servlet, byte[] body, Map<String, String> bound) {
       super(
           servlet.getMethod(),
           UriUtils.decode(servlet.getRequestURI(), UTF_8),
           Objects.requireNonNullElse(servlet.getQueryString(), ""),
           body,
-          headers(servlet)::get);
+          headers(servlet, bound)::get);
+      bound.keySet().forEach(this::header); // Spring has read these for the controller.
       this.session = servlet.getRequestedSessionId();
     }
 
@@ -102,7 +103,7 @@ final class Requests {
           "RaftHttp needs DelegatingWebMvcConfiguration instead of WebMvcConfigurationSupport");
     }
     byte[] body = servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context);
-    var request = new Current(servlet, body);
+    var request = new Current(servlet, body, BoundHeaders.of(servlet));
     Principal caller = servlet.getUserPrincipal();
     if (caller != null && StringUtils.hasLength(caller.getName())) {
       request.withCaller(caller.getName());
@@ -121,8 +122,9 @@ final class Requests {
   }
 
   /** The server reuses its request after the answer, so later steps must not read from it. */
-  private static Map<String, @Nullable String> headers(HttpServletRequest servlet) {
-    Map<String, @Nullable String> headers = new HashMap<>();
+  private static Map<String, @Nullable String> headers(
+      HttpServletRequest servlet, Map<String, String> bound) {
+    Map<String, @Nullable String> headers = new HashMap<>(bound);
     headers.put("Authorization", servlet.getHeader("Authorization"));
     headers.put("X-API-Key", servlet.getHeader("X-API-Key"));
     headers.put("Request-Timeout-Ms", servlet.getHeader("Request-Timeout-Ms"));

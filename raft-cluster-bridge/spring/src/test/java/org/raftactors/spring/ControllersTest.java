@@ -129,6 +129,17 @@ class ControllersTest {
         .startsWith("422 ");
   }
 
+  @ParameterizedTest
+  @CsvSource({"x-user, ''", "tenant, ''", "Cookie, login="})
+  void id_isNotShared_betweenTheValuesThatAControllerTakes(String header, String prefix) {
+    String one = add("bound " + header, 1);
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThat(answer("/bound", one, ID, "1", header, prefix + "ann", "Cookie", "n=" + attempt))
+          .isEqualTo("200 {\"sum\":1}");
+      assertThat(answer("/bound", one, ID, "1", header, prefix + "bob")).startsWith("422 ");
+    }
+  }
+
   @Test
   void header_isOneId_withAndWithoutQuotes() {
     assertThat(answer("/add", add("quotes", 1), ID, "\"k\"")).isEqualTo("200 {\"sum\":1}");

@@ -43,10 +43,12 @@ import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpEntity;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -277,6 +279,15 @@ class Tally {
     @PostMapping("/accepted")
     @ResponseStatus(HttpStatus.ACCEPTED)
     Object accepted(@RequestBody Add add) {
+      return raft.write(add);
+    }
+
+    @PostMapping("/bound")
+    Object bound(
+        @RequestBody Add add,
+        @RequestHeader(value = "X-User", defaultValue = "") String user,
+        @RequestHeader(defaultValue = "") String tenant,
+        @CookieValue(defaultValue = "") String login) {
       return raft.write(add);
     }
 

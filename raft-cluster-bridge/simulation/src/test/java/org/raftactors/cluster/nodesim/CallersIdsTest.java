@@ -179,6 +179,30 @@ class CallersIdsTest {
   }
 
   @Test
+  void unnamedCaller_isRefused_ifAHeaderThatTheRouteReadsDiffers() {
+    assertThat(write(readingCookie(PLAIN, "ann", "1"))).isEqualTo("1");
+    assertThat(write(readingCookie(QUOTED, "ann", "2"))).isEqualTo("1");
+    assertThat(write(readingCookie(PLAIN, "bob", "1"))).isEqualTo(REFUSED);
+    assertThat(write(NOBODY, PLAIN)).isEqualTo(REFUSED);
+
+    assertThat(repeatable(readingCookie(PLAIN, "ann", "1"))).isEqualTo("2");
+    assertThat(repeatable(readingCookie(PLAIN, "ann", "2"))).isEqualTo("2");
+    assertThat(repeatable(readingCookie(PLAIN, "bob", "1"))).isEqualTo(REFUSED);
+  }
+
+  @Test
+  void retry_mayChangeAHeaderThatTheRouteReads_withARandomIdOrAName() {
+    String random = "0b0e8f6c-52d1-4c7e-9a35-6f1d2c3b4a59";
+    assertThat(asRelease080("old")).isEqualTo("1");
+    for (String cookie : List.of("first", "renewed")) {
+      assertThat(write(readingCookie("old", cookie, "1"))).isEqualTo("1");
+      assertThat(write(readingCookie(random, cookie, "1"))).isEqualTo("2");
+      assertThat(write(readingCookie(PLAIN, cookie, "1").withCaller("ann"))).isEqualTo("3");
+    }
+    assertThat(asRelease080(random)).isEqualTo("2");
+  }
+
+  @Test
   void caller_cannotBeNamed_afterTheSharedIdWasUsed() {
     WebRequest withKey = request(NOBODY, PLAIN);
     key = withKey.id();
@@ -234,6 +258,16 @@ class CallersIdsTest {
 
   private static WebRequest withToken(String id, String token) {
     return request(Map.of("Idempotency-Key", id, "Authorization", token));
+  }
+
+  /** Two further headers differ in each attempt, and the route reads one of them. */
+  private static WebRequest readingCookie(String id, String cookie, String attempt) {
+    WebRequest request =
+        request(
+            Map.of(
+                "Idempotency-Key", id, "Cookie", cookie, "traceparent", attempt, "Via", attempt));
+    List.of("Idempotency-Key", "Cookie", "traceparent").forEach(request::header);
+    return request;
   }
 
   /** That release takes the header as it was sent, and knows no callers. */
