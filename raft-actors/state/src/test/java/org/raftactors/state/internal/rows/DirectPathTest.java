@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
@@ -283,6 +285,43 @@ class DirectPathTest {
     leader.replica.machine.merge(node.temporary().restore(1, child.snapshot()).machine, range);
     leader.replica.nextEntry();
     leader.replica.end();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void dueCommand_runsOnce_whenOtherRowsBringTheFirstSchedule(boolean merges) throws IOException {
+    assertThat(new Round().answer(leader.call("k", 7L), "paid").commit()).containsExactly("paid");
+
+    takeRowsWith(state -> state.of("k").schedule("bill", Instant.EPOCH, "bill"), merges);
+
+    assertThat(new Round().due().commit()).containsExactly("bill");
+    assertThat(new Round().due().commit()).isEmpty();
+    assertThat(waiting()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void message_isALetter_whenOtherRowsBringALetterOfItsPair(boolean merges) throws IOException {
+    assertThat(new Round().send("a", "b", "1").commit()).containsExactly("1");
+
+    takeRowsWith(state -> state.of("a").send("b", "2"), merges);
+
+    assertThat(new Round().send("a", "b", "3").commit()).isEmpty();
+    assertThat(waiting()).containsExactly("2", "3");
+  }
+
+  /** Runs a command at another replica, whose rows then come by a merge or a snapshot. */
+  private void takeRowsWith(Consumer<DiskState> command, boolean merges) throws IOException {
+    CallingReplica other = new CallingReplica(node, 2);
+    other.run(TestReplica.step(command));
+    byte[] rows = other.replica.snapshot();
+    if (merges) {
+      leader.replica.machine.merge(node.temporary().restore(1, rows).machine, CallingReplica.ALL);
+      leader.replica.nextEntry();
+      leader.replica.end();
+    } else {
+      leader.replica.restore(leader.replica.index + 1, rows);
+    }
   }
 
   @Test
