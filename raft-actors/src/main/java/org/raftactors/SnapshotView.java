@@ -73,7 +73,7 @@ public interface SnapshotView extends AutoCloseable {
   /**
    * A view of a state that is small enough to be turned into bytes at once. A backup needs a view
    * of every partition at one instant. Once such views fill an eighth of the heap, the other
-   * partitions on the heap wait until their views can be written, but for at most ten seconds.
+   * partitions on the heap wait until their views can be written.
    *
    * @param state the whole state, not to be changed afterwards
    * @return a view of it

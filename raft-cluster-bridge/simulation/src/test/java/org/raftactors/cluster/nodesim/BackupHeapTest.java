@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -40,10 +42,16 @@ class BackupHeapTest implements Heap.Judge {
   private static final int COPY_BYTES = 256 << 10;
   private static final Duration LONG = Duration.ofMinutes(1);
 
+  private final World world = new World(1);
   private final List<CompletableFuture<ProposalResult<String>>> results = new ArrayList<>();
   private int copies;
   private int mostCopies;
   private boolean writes = true;
+  private Duration writingTime = Duration.ofMillis(50);
+
+  @SuppressWarnings("NullAway.Init") // JUnit sets it.
+  @TempDir
+  Path scratch;
 
   @SuppressWarnings("NullAway.Init") // The start of the node sets it.
   private RaftClient<String, String, String> client;
@@ -75,7 +83,7 @@ class BackupHeapTest implements Heap.Judge {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
                   try {
-                    process.sleep(Duration.ofMillis(50)); // The disk is slow.
+                    process.sleep(writingTime); // The disk is slow.
                   } catch (InterruptedException e) {
                     throw new IOException(e);
                   }
@@ -102,36 +110,82 @@ class BackupHeapTest implements Heap.Judge {
   @Override
   public void sample(SimulatedProcess process) {}
 
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
   @Test
-  void copies_takeASmallPartOfTheHeap_whileWritesGoOn(@TempDir Path scratch) throws IOException {
-    try (World world = new World(1)) {
-      world.judgeHeaps(this);
-      Map<String, Object> settings = Map.of("raft-actors.node.partitions", PARTITIONS);
-      Site site = new Site(world, new Shape(1, 0, 1_000_000, settings), machine -> null);
-      site.onNewMachine(machine -> machine.install(this::start));
-      site.addFounders();
-      site.machines().forEach(Machine::start);
-      assertThat(world.runUntil(() -> !site.serving().isEmpty(), LONG)).isTrue();
-      NodeProcess at = site.serving().getFirst().process();
-      world.every(Duration.ofMillis(25), () -> at.process().execute(this::write));
+  void copies_takeASmallPartOfTheHeap_whileWritesGoOn() throws IOException {
+    NodeProcess at = startWrites(Duration.ofMillis(25));
 
-      world.runFor(Duration.ofMillis(500));
-
-      for (int round = 0; round < 2; round++) {
-        var backup = at.process().callBlocking(() -> backupOf(at));
-        assertThat(world.runUntil(backup::isDone, Duration.ofSeconds(4))).isTrue();
-        Path file = Files.write(scratch.resolve("backup"), backup.join());
-        assertThat(BackupFile.verify(file).parts()).hasSize(PARTITIONS);
-      }
-      writes = false;
-
-      world.runFor(Duration.ofSeconds(1));
-      assertThat(results)
-          .isNotEmpty()
-          .allMatch(it -> it.isDone() && it.join() instanceof ProposalResult.Committed);
-      assertThat(mostCopies).isBetween(3, 7);
-      assertThat(copies).isZero();
+    for (int round = 0; round < 2; round++) {
+      assertFinished(begin(at), Duration.ofSeconds(4));
     }
+
+    assertAllCommitted();
+    assertThat(mostCopies).isBetween(3, 7);
+    assertThat(copies).isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void copies_keepTheirBound_whenTheirWritingTakesLong() throws IOException {
+    NodeProcess at = startWrites(Duration.ofMillis(500));
+    writingTime = Duration.ofSeconds(3);
+
+    assertFinished(begin(at), Duration.ofSeconds(40));
+
+    assertAllCommitted();
+    assertThat(mostCopies).isBetween(3, 7);
+  }
+
+  @Test
+  @Tag("long")
+  void writes_goOnWithoutFurtherCopies_whenNoSnapshotAdvances() throws IOException {
+    NodeProcess at = startWrites(Duration.ofMillis(500));
+    Duration usual = writingTime;
+    writingTime = Duration.ofSeconds(30);
+    var backup = begin(at);
+    world.runFor(Duration.ofSeconds(22));
+
+    assertAllCommitted();
+    assertThat(mostCopies).isBetween(3, 7);
+    writingTime = usual;
+    assertFinished(backup, LONG);
+  }
+
+  private NodeProcess startWrites(Duration every) {
+    world.judgeHeaps(this);
+    Map<String, Object> settings = Map.of("raft-actors.node.partitions", PARTITIONS);
+    Site site = new Site(world, new Shape(1, 0, 1_000_000, settings), machine -> null);
+    site.onNewMachine(machine -> machine.install(this::start));
+    site.addFounders();
+    site.machines().forEach(Machine::start);
+    assertThat(world.runUntil(() -> !site.serving().isEmpty(), LONG)).isTrue();
+    NodeProcess at = site.serving().getFirst().process();
+    world.every(every, () -> at.process().execute(this::write));
+    world.runFor(Duration.ofMillis(750));
+    return at;
+  }
+
+  private static CompletableFuture<byte[]> begin(NodeProcess at) {
+    return at.process().callBlocking(() -> backupOf(at));
+  }
+
+  private void assertFinished(CompletableFuture<byte[]> backup, Duration within)
+      throws IOException {
+    assertThat(world.runUntil(backup::isDone, within)).isTrue();
+    Path file = Files.write(scratch.resolve("backup"), backup.join());
+    assertThat(BackupFile.verify(file).parts()).hasSize(PARTITIONS);
+  }
+
+  private void assertAllCommitted() {
+    writes = false;
+    world.runFor(Duration.ofSeconds(1));
+    assertThat(results)
+        .isNotEmpty()
+        .allMatch(it -> it.isDone() && it.join() instanceof ProposalResult.Committed);
   }
 
   private CompletionStage<Started> start(NodeProcess at) {

@@ -24,6 +24,7 @@ import org.raftactors.internal.commands.snapshot.SnapshotTaker;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
+import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.CopiedView;
 
@@ -39,12 +40,18 @@ final class HostViews {
   static final SnapshotTaker.Command UNCHECKED =
       new SnapshotTaker.NotTaken(new SnapshotPostponed("it is still replaying its log"));
 
+  /** The answer for a reservation whose turn does not come. */
+  private static final SnapshotTaker.Command NO_TURN =
+      new SnapshotTaker.NotTaken(
+          new SnapshotPostponed("the heap has no room for its view, and no snapshot advances"));
+
   /** A disk or a view that hangs must not stop the other partitions for long. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+  private static final Duration LONGEST_STANDSTILL = Duration.ofSeconds(10);
 
   private final Tenancy tenancy;
   private final SnapshotSource source;
   private final UnansweredRequests.Progress progress;
+  private final Monitor monitor;
   private final boolean isOnHeap;
   private final AtomicLong allKeptBytes;
   private final long mostKeptBytes;
@@ -66,6 +73,7 @@ final class HostViews {
     this.tenancy = start.tenancy();
     this.source = source;
     this.progress = progress;
+    this.monitor = Monitor.get(system);
     this.isOnHeap = !start.traits().ownStorage();
     this.allKeptBytes = start.blueprint().limits(system).keptBytes();
     this.mostKeptBytes = ProcessEnvironment.of(system).maxHeapBytes() / 8;
@@ -133,6 +141,7 @@ final class HostViews {
 
   /**
    * Pauses the host instead, if the heap has no room for a view before its turn. Returns true then.
+   * If no snapshot advances meanwhile, the host goes on without the view, so the attempt fails.
    */
   boolean waitsForTurn(HostTasks tasks, Runnable next) {
     Reservation own = Objects.requireNonNull(reservation);
@@ -140,11 +149,16 @@ final class HostViews {
     if (!isOnHeap || over.isDone() || allKeptBytes.get() < mostKeptBytes) {
       return false;
     }
-    Cancellable limit = tasks.after(LONGEST_WAIT, () -> own.turn().complete(true));
+    long parts = monitor.snapshotParts();
+    var late = new CompletableFuture<Boolean>();
+    Cancellable limit = tasks.after(LONGEST_STANDSTILL, () -> late.complete(true));
     tasks.pauseFor(
-        over,
+        CompletableFuture.anyOf(over, late),
         any -> {
           limit.cancel();
+          if (!over.isDone() && monitor.snapshotParts() == parts) {
+            keep(NO_TURN);
+          }
           next.run();
         });
     return true;
