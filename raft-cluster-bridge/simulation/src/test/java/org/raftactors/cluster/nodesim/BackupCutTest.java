@@ -212,6 +212,32 @@ class BackupCutTest {
   }
 
   @Test
+  void backup_succeeds_whenANodeMissesTheIndexesOfItsSnapshots() throws IOException {
+    start(4);
+    cluster.ask(node -> node.cluster().replicate(3));
+    cluster.pass(30);
+    Machine through =
+        cluster.site.machines().stream()
+            .filter(each -> each.process().state().partitions().size() < 4)
+            .findFirst()
+            .orElseThrow();
+    List<Object> lost = new ArrayList<>();
+    cluster
+        .site
+        .network()
+        .watch(
+            (message, delivery) ->
+                message instanceof ArchiveMessage.Resume resume
+                        && lost.isEmpty()
+                        && !resume.targets().orElseThrow().indexes().isEmpty()
+                    ? to -> lost.add(message)
+                    : delivery);
+
+    assertThat(writesIn(new Reading(through).finish())).containsExactly(1);
+    assertThat(lost).isNotEmpty();
+  }
+
+  @Test
   void backup_succeeds_whenOnlyAMajorityReturnsAfterACrash() throws IOException {
     start(3);
     cluster.site.machines().forEach(Machine::kill);

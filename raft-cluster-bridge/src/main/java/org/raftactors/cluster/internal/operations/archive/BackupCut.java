@@ -123,14 +123,23 @@ final class BackupCut implements SnapshotSet {
     // A pause that was too short shows now, before the snapshots have cost anything.
     check(cut, partition -> expected(partition, Objects.requireNonNull(targets.get())));
     awaitTakers();
-    Map<PartitionId, SnapshotBase> bases = new HashMap<>();
-    shares.forEach(
-        (at, partitions) -> {
-          var head = Objects.requireNonNull(answers.get(at)).heads().iterator();
-          partitions.forEach(partition -> bases.put(partition, head.next().base()));
-        });
+    Map<PartitionId, SnapshotBase> bases = storedBases();
     check(cut, partition -> Objects.requireNonNull(bases.get(partition)));
     keepAlive();
+  }
+
+  private Map<PartitionId, SnapshotBase> storedBases() throws Obstacle {
+    Map<PartitionId, SnapshotBase> bases = new HashMap<>();
+    for (var share : shares.entrySet()) {
+      var head = Objects.requireNonNull(answers.get(share.getKey())).heads().iterator();
+      for (PartitionId partition : share.getValue()) {
+        if (!head.hasNext()) {
+          throw Obstacle.ofReplica(partition, share.getKey(), "it has missed the instant", false);
+        }
+        bases.put(partition, head.next().base());
+      }
+    }
+    return bases;
   }
 
   private SnapshotBase expected(PartitionId partition, Cut early) {
