@@ -175,9 +175,10 @@ public final class Audit {
                 // An audit ends early if it finds many pairs, so another follows their repair.
                 due |= readsAll ? failure != null : misfits.isEmpty();
                 watching = false;
+                Duration delay = (failure == null ? PAUSES : pause).duration();
                 watch(
                     failure == null ? PAUSES : pause.doubled(),
-                    due && awaitsAudit() ? URGENT_PAUSE : pause.duration());
+                    due && awaitsAudit() ? URGENT_PAUSE : delay);
               }
             });
   }
