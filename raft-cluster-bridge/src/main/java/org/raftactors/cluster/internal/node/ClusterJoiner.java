@@ -37,6 +37,7 @@ import org.raftactors.cluster.internal.support.environment.NodeEnvironment;
 import org.raftactors.cluster.internal.support.formation.ClusterView;
 import org.raftactors.cluster.internal.support.formation.FormationPolicy;
 import org.raftactors.cluster.internal.support.formation.Incarnations;
+import org.raftactors.cluster.internal.support.formation.LongPause;
 import org.raftactors.cluster.internal.support.formation.Membership;
 import org.raftactors.cluster.internal.support.formation.PekkoCluster;
 import org.raftactors.cluster.internal.support.pekko.QuickFailureDetector;
@@ -64,6 +65,7 @@ final class ClusterJoiner {
   private final FormationPolicy policy;
   private final Membership membership;
   private final Incarnations incarnations;
+  private final LongPause pause;
   private final Map<NodeId, CompletableFuture<Boolean>> probes = new HashMap<>();
   private final Consumer<String> restart;
   private long leads;
@@ -73,7 +75,7 @@ final class ClusterJoiner {
   private boolean ending;
   private @Nullable UniqueAddress unremovable;
 
-  ClusterJoiner(ActorContext<NodeCommand> context, NodeSetup setup, long presence) {
+  ClusterJoiner(ActorContext<NodeCommand> context, NodeSetup setup, long presence, long now) {
     this.context = context;
     this.settings = setup.settings();
     this.addresses = setup.addresses();
@@ -81,6 +83,7 @@ final class ClusterJoiner {
     this.restart = setup.quarantined();
     this.membership = NodeEnvironment.membership(context.getSystem());
     this.incarnations = new Incarnations(settings.splitGrace().toNanos());
+    this.pause = new LongPause(context.getSystem().settings().config(), now);
     this.cluster = new PekkoCluster(membership);
     this.policy =
         new FormationPolicy(
@@ -148,6 +151,11 @@ final class ClusterJoiner {
     }
     isFirstSilent = true;
     leads = 0;
+  }
+
+  /** Notes a hello interval, also while the replicas have not started. */
+  void runs(long now) {
+    pause.runs(now);
   }
 
   /** Passes Pekko's verdicts on as advice, and ends a process that has shut out the majority. */
@@ -387,6 +395,13 @@ final class ClusterJoiner {
     var other = message.event().uniqueAddress();
     incarnations.quarantined(
         PekkoCluster.text(new UniqueAddress(other.address(), other.uid())), now);
+    nodeAt(other.address())
+        .filter(node -> pause.hasJustEnded(now))
+        .ifPresent(
+            node ->
+                end(
+                    "this process was paused for so long that its remoting has quarantined node %s: only a new process can be with it again"
+                        .formatted(node)));
   }
 
   private void end(String reason) {

@@ -132,7 +132,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             ClientLinks.get(context.getSystem()),
             run,
             (to, address, answered) -> rollbackGuard.news(to, address, answered, now()));
-    this.joiner = new ClusterJoiner(context, setup, presence);
+    this.joiner = new ClusterJoiner(context, setup, presence, now());
     ActorRef<NodeCommand> self = context.getSelf();
     setup.state().listen(Runnable::run, (old, map) -> self.tell(new NodeCommand.MapChanged()));
     timers.startTimerWithFixedDelay(new NodeCommand.Tick(), settings.helloInterval());
@@ -402,6 +402,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onTick() {
+    joiner.runs(now());
     boolean hasNews = hellos.tick();
     if (!loaded || stopping) {
       return this;
