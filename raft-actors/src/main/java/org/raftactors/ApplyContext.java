@@ -64,8 +64,8 @@ public interface ApplyContext {
    *
    * <p>If most clocks leap forward, as after a suspension of their machines, this time follows them
    * once the leap has lasted for 65 s. Meanwhile, a command that may read it is rejected with
-   * {@link RejectCause#CLOCK_LEAPT}, so that no delay ends early. Many commands can have the same
-   * timestamp.
+   * {@link RejectCause#CLOCK_LEAPT}, so that no delay ends early. A leap of half of the clocks can
+   * cause that rejection, too. Many commands can have the same timestamp.
    *
    * <p>This concerns leaps of more than two seconds. No timer fires meanwhile, and calls may pause.
    * With recording, the rejection affects only tickets, commands that read this time or make a

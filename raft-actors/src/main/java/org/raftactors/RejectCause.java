@@ -266,13 +266,13 @@ public final class RejectCause {
           "No node in raft-actors.remote.nodes has sent the cluster's map to this client yet. The"
               + " log of RaftRemote says why.");
 
-  /** A client without a replica has stopped, because another cluster has replaced its cluster. */
+  /** A client without a replica has stopped for good, as {@code RaftRemote.whenReplaced} says. */
   public static final RejectCause OTHER_CLUSTER =
       lasting(
           "other-cluster",
           RejectReason.UNAVAILABLE,
-          "Another cluster has taken the place of this client's cluster. Restart the process to"
-              + " use the other cluster.");
+          "Another cluster has taken the place of this client's cluster, or a quarantine separates"
+              + " the client from most nodes. Its log says which. Restart the process.");
 
   /** A client of the main application has the codecs of a named application. */
   public static final RejectCause WRONG_APPLICATION =
@@ -352,14 +352,14 @@ public final class RejectCause {
           RejectReason.UNAVAILABLE,
           "The leader's disk does not complete its writes.");
 
-  /** Most clocks have leapt, or their machines were suspended, and the log time is not sure yet. */
+  /** Half or more of the clocks have leapt or were suspended, so the log time is not sure yet. */
   public static final RejectCause CLOCK_LEAPT =
       passing(
           "clock-leapt",
           RejectReason.UNAVAILABLE,
-          "The clocks of most voters have leapt forward, or their machines were suspended, so a"
-              + " deadline could come early. Retry after 65 s, or set wrong clocks right."
-              + " After a leap of more than a week, restart a partition's only voter.");
+          "The clocks of half or more of the voters have leapt forward, or their machines were"
+              + " suspended, so a deadline could come early. Retry after 65 s, or set wrong clocks"
+              + " right. After a leap of more than a week, restart a partition's only voter.");
 
   /**
    * The request has reached the log after its end, or that end is too far ahead. A retry cannot

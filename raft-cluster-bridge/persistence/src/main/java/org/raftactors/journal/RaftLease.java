@@ -60,8 +60,8 @@ import org.raftactors.journal.internal.lease.LeaseMachine;
  * start, Pekko may log that it failed to get a lease, and retries.
  *
  * <p>Leases expire by log time, which one wrong clock among three running voters moves by at most a
- * second. A holder gives up 6 seconds before the expiry. A leap of most clocks stops all renewals,
- * as the loss of a majority does. Two holders can overlap in these cases:
+ * second. A holder gives up 6 seconds before the expiry. A leap of half or more of the clocks can
+ * stop all renewals, as the loss of a majority does. Two holders can overlap in these cases:
  *
  * <ul>
  *   <li>The clocks of a majority jump forward while the holder's clock does not, and that majority

@@ -69,10 +69,10 @@ public final class SteadyClock {
       if (lead > believedLead) {
         logger.warn(
             "The wall clock has leapt forward by {} ms, or the machine was suspended. The log time"
-                + " follows this clock only after the leap has lasted for {} s. If most clocks have"
-                + " leapt, writes that may use that time are rejected meanwhile. After a leap of"
-                + " more than a week, the only voter of a partition rejects them until the clock is"
-                + " set right or the node is restarted",
+                + " follows this clock only after the leap has lasted for {} s. If half or more of"
+                + " the clocks have leapt, writes that use that time may be rejected meanwhile."
+                + " After a leap of more than a week, the only voter of a partition rejects them"
+                + " until the clock is set right or the node is restarted",
             lead - believedLead,
             LASTING.toSeconds());
       }
