@@ -271,8 +271,8 @@ public final class RejectCause {
       lasting(
           "other-cluster",
           RejectReason.UNAVAILABLE,
-          "Another cluster has taken the place of this client's cluster, or a quarantine separates"
-              + " the client from most nodes. Its log says which. Restart the process.");
+          "Another cluster has taken the place of this client's cluster, or remoting has"
+              + " quarantined the client. Its log says which. Restart the process.");
 
   /** A client of the main application has the codecs of a named application. */
   public static final RejectCause WRONG_APPLICATION =
