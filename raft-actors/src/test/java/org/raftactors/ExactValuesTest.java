@@ -615,11 +615,66 @@ class ExactValuesTest {
     var wide = new Mixed.Wide(1, 2, 3, 4, true, List.of(new Asset("a")), Optional.empty());
     assertThat(isCheckedAgain(Long.class, 5L)).isFalse();
     assertThat(isCheckedAgain(Mixed.class, wide)).isFalse();
+    assertThat(isCheckedAgain(Event.class, new Event.Opened())).isFalse();
     assertThat(isCheckedAgain(Object.class, 5)).isTrue();
     assertThat(isCheckedAgain(Mixed.class, new Mixed.Doubling(0))).isTrue();
     assertThat(isCheckedAgain(Mixed.class, new Mixed.Masking(0))).isTrue();
     assertThat(isCheckedAgain(Mixed.class, new Mixed.Swapping(0, 0))).isTrue();
     assertThat(isCheckedAgain(Mixed.class, new Mixed.Nesting(List.of()))).isTrue();
+  }
+
+  /** Jackson makes no reader for a class with both factories. */
+  record OrderId(String text) {
+    public static OrderId valueOf(String text) {
+      return new OrderId(text);
+    }
+
+    public static OrderId fromString(String text) {
+      return new OrderId(text);
+    }
+  }
+
+  sealed interface Event {
+    record Opened() implements Event {}
+
+    record Paid(OrderId order) implements Event {}
+  }
+
+  @Test
+  void partThatJacksonCannotRead_isRefused_afterAValueWithoutItHasPassed() {
+    record Account(List<Event> events) {}
+    var opened = new Account(List.of(new Event.Opened()));
+    var paid = new Account(List.of(new Event.Paid(new OrderId("a"))));
+    assertThat(stored(opened)).isEqualTo(opened);
+
+    assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codecOf(paid), paid))
+        .hasMessageContainingAll("cannot read back", "$OrderId");
+  }
+
+  @Test
+  void recordThatIsWrittenAsAMap_isRefused_afterAValueWithoutItHasPassed() {
+    record Pair(String left, String right) implements Map.Entry<String, String> {
+      @Override
+      public String getKey() {
+        return left;
+      }
+
+      @Override
+      public String getValue() {
+        return right;
+      }
+
+      @Override
+      public String setValue(String value) {
+        throw new UnsupportedOperationException();
+      }
+    }
+    record Pairs(List<Pair> pairs) {}
+    var full = new Pairs(List.of(new Pair("a", "b")));
+    assertThat(stored(new Pairs(List.of())).pairs()).isEmpty();
+
+    assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codecOf(full), full))
+        .hasMessageContainingAll("cannot read back", "\"pairs\"");
   }
 
   @Test

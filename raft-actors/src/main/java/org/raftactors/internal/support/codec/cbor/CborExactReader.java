@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,9 @@ public final class CborExactReader {
   /** The other classes of which a value has passed its check. */
   private final Set<Class<?>> passed = ConcurrentHashMap.newKeySet();
 
+  /** For each plain or copyable class that has passed, whether all its parts can come back. */
+  private final Map<Class<?>, Boolean> handled = new ConcurrentHashMap<>();
+
   /** Is null until it is needed, which it is only for a codec of results. */
   private volatile @Nullable Set<Class<?>> copyable;
 
@@ -133,7 +137,7 @@ public final class CborExactReader {
   public void cameBack(Object value) {
     int index = indexOf(value.getClass());
     if (index >= 0) {
-      confirmed[index] = true;
+      confirmed[index] = handlesAllParts(value.getClass());
     } else if (!passed.contains(value.getClass())) {
       passed.add(value.getClass());
     }
@@ -146,7 +150,13 @@ public final class CborExactReader {
       known = CborTypeCheck.copyableClassesOf(type);
       copyable = known;
     }
-    return known.contains(value.getClass()) && passed.contains(value.getClass());
+    Class<?> own = value.getClass();
+    return known.contains(own) && passed.contains(own) && handlesAllParts(own);
+  }
+
+  /** The value that has passed may have lacked some parts, as with an empty list. */
+  private boolean handlesAllParts(Class<?> ofValue) {
+    return handled.computeIfAbsent(ofValue, it -> CborTypes.hasOnlyOrdinaryRecords(mapper, it));
   }
 
   private int indexOf(Class<?> ofValue) {

@@ -3,7 +3,6 @@ package org.raftactors.internal.support.codec.cbor;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -33,7 +32,8 @@ import org.raftactors.codec.CodecException;
  * Decides by a type alone what the default codec does with its values. Every value of a
  * <em>plain</em> class comes back, so none needs a check. A map with a bare record as its key never
  * comes back. Both rules hold only where no annotation of Jackson and no code of the application
- * has a say. All other types are checked value by value.
+ * has a say, and a plain class must also have {@linkplain CborTypes#hasOnlyOrdinaryRecords only
+ * ordinary records}. All other types are checked value by value.
  *
  * <p>A <em>copyable</em> class may also have sets, maps, more kinds of time, and records with their
  * own constructor or accessors. {@link PlainCopy} can tell what comes back of each of its values.
@@ -151,15 +151,7 @@ public final class CborTypeCheck {
             .flatMap(elements -> elements)
             .flatMap(element -> Stream.of(element.getDeclaredAnnotations()))
             .noneMatch(CborTypeCheck::isOfJackson)
-        && Stream.of(type.getInterfaces()).allMatch(it -> !mayChooseForm(it) && isBare(it));
-  }
-
-  /** Jackson writes a record that is a map's entry, for example, in the form of that interface. */
-  private static boolean mayChooseForm(Class<?> implemented) {
-    return implemented != Comparable.class
-        && implemented != Serializable.class
-        && (ClassUtil.isJDKClass(implemented)
-            || implemented.getName().startsWith("com.fasterxml."));
+        && Stream.of(type.getInterfaces()).allMatch(CborTypeCheck::isBare);
   }
 
   private static boolean isOfJackson(Annotation annotation) {

@@ -1,10 +1,16 @@
 package org.raftactors.internal.support.codec.cbor;
 
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -46,6 +52,30 @@ final class CborTypes {
 
   private static AnnotatedClass annotated(MapperConfig<?> config, JavaType type) {
     return AnnotatedClassResolver.resolve(config, type, config);
+  }
+
+  /**
+   * Tells whether Jackson writes each record within a class by its components, and can make a
+   * reader for each type there. It writes a record that is a map's entry as a map, for example, and
+   * makes the reader for a class of a sealed type only when it meets a value of that class.
+   */
+  static boolean hasOnlyOrdinaryRecords(ObjectMapper mapper, Class<?> root) {
+    SerializerProvider writers = mapper.getSerializerProviderInstance();
+    DeserializationContext readers =
+        ((DefaultDeserializationContext) mapper.getDeserializationContext())
+            .createDummyInstance(mapper.getDeserializationConfig());
+    try {
+      for (JavaType type : within(mapper.getSerializationConfig(), root)) {
+        var unused = readers.findContextualValueDeserializer(type, null);
+        if (type.isRecordType()
+            && !(writers.findValueSerializer(type) instanceof BeanSerializerBase)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (JsonMappingException | IllegalArgumentException refusal) {
+      return false; // The check of a value with that part names it.
+    }
   }
 
   /** Tells whether a value can have maps, whose keys may be new in each value. */
