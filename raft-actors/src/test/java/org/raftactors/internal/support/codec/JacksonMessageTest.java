@@ -3,7 +3,10 @@ package org.raftactors.internal.support.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.ConfigFactory;
@@ -14,13 +17,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperFactory;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperProviderSetup;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,6 +80,15 @@ class JacksonMessageTest {
   private static ActorTestKit kit;
   private static Serialization serialization;
 
+  /** An application's factory makes the mappers of all bindings. */
+  private static final class WithoutEmptyFields extends JacksonObjectMapperFactory {
+    @Override
+    public ObjectMapper newObjectMapper(String binding, JsonFactory format) {
+      return super.newObjectMapper(binding, format)
+          .setDefaultPropertyInclusion(JsonInclude.Include.NON_EMPTY);
+    }
+  }
+
   @BeforeAll
   static void start() {
     kit =
@@ -120,6 +138,38 @@ class JacksonMessageTest {
         .isEqualTo(new Small("n1", 2, Optional.empty()));
     assertThat(read(Small.class, Map.of("node", "n1")))
         .isEqualTo(new Small("n1", 0, Optional.empty()));
+  }
+
+  @Test
+  void messages_keepTheirRules_whenTheApplicationHasOthers() throws Exception {
+    record Notes(String reason, List<Long> starts) implements JacksonMessage {}
+    String own =
+        """
+        pekko.serialization.jackson {
+          serialization-features.WRITE_EMPTY_JSON_ARRAYS = off
+          deserialization-features.FAIL_ON_MISSING_CREATOR_PROPERTIES = on
+          deserialization-features.FAIL_ON_NULL_FOR_PRIMITIVES = on
+        }
+        pekko.actor.serialization-bindings."%s" = jackson-json
+        """;
+    var settings = ConfigFactory.parseString(own.formatted(Jsonable.class.getName()));
+    var setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(ConfigFactory.load(settings)),
+            JacksonObjectMapperProviderSetup.create(new WithoutEmptyFields()));
+    var host = ActorTestKit.create(ActorSystem.create(Behaviors.empty(), "host", setup));
+    try {
+      Serialization shared = SerializationExtension.get(Adapter.toClassic(host.system()));
+      var serializer = (SerializerWithStringManifest) shared.serializerFor(Small.class);
+      byte[] older = new CBORMapper().writeValueAsBytes(Map.of("node", "n1"));
+
+      host.serializationTestKit().verifySerialization(new Notes("", List.of()), true);
+      assertThat(serializer.fromBinary(older, Small.class.getName()))
+          .isEqualTo(new Small("n1", 0, Optional.empty()));
+      assertThat(shared.serialize(new Jsonable("")).get()).asString().isEqualTo("{}");
+    } finally {
+      host.shutdownTestKit();
+    }
   }
 
   @Test
