@@ -42,6 +42,21 @@ class ShippedJvmTest {
     assertThat(java.waitFor()).isZero();
   }
 
+  @Test
+  void java_printsNoError_withTheStartersOptionsAndAClassArchive() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String options = "@wallet/jvm.options";
+    Path archive = image.resolve("wallet.jsa");
+    Programs.run(java, options, "-XX:ArchiveClassesAtExit=" + archive, "--list-modules");
+    assertThat(archive).exists();
+
+    Programs.Result start =
+        Programs.run(java, options, "-XX:SharedArchiveFile=" + archive, "-Xshare:on", "-version");
+
+    assertThat(start.status()).as(start.output()).isZero();
+    assertThat(start.output()).doesNotContain("[error]");
+  }
+
   /** People copy the starter project away, so it needs files of its own. */
   @ParameterizedTest
   @ValueSource(strings = {"jvm.options", "jvm.env"})

@@ -26,6 +26,7 @@ class StarterFilesTest {
     expected.addAll(optionsIn("bin/lib/node-options.sh"));
     expected.remove("-XX:+UseTransparentHugePages"); // Only a JVM on Linux starts with it.
     expected.remove("-Xmx1g"); // It would override the share that a container gives the heap.
+    expected.add("-Xlog:cds=off"); // The starter has a class archive.
 
     assertThat(optionsIn("wallet/jvm.options")).isNotEmpty().isEqualTo(expected);
   }

@@ -22,10 +22,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /**
  * Runs two private nodes, so that the build can archive the classes that a node loads.
  *
- * <p>The run uses none of your real settings, but needs the same {@code --enable-native-access} as
- * the node. The JVM ignores an archive that is missing, or was made for another JVM or other jars.
- * So avoid a wildcard in the class path, whose order can differ between machines. If a node uses
- * its archive, {@code -Xlog:class+load} prints {@code shared objects file (top)}.
+ * <p>The run uses none of your real settings. The JVM ignores an archive that is missing, or was
+ * made for another JVM or other jars. So avoid a wildcard in the class path, whose order can differ
+ * between machines. If a node uses its archive, {@code -Xlog:class+load} prints {@code shared
+ * objects file (top)}.
  *
  * <p>Also keep signed jars off the class path, because Pekko opens every jar at the start, and the
  * JVM then verifies the signatures.
