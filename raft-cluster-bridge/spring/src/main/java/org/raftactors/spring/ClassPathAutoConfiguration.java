@@ -24,7 +24,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * from {@link RaftAutoConfiguration}, because it is also needed where that is excluded.
  */
 @AutoConfiguration
-@Import(JsonColumns.class)
+@Import({JsonColumns.class, JsonChoice.class})
 final class ClassPathAutoConfiguration {
 
   /**

@@ -14,9 +14,9 @@
  *       have {@code spring-boot-jackson2} or Jackson 2's YAML, or if an entity holds a type or an
  *       annotation of {@code com.fasterxml.jackson.databind}.
  *   <li>Spring prefers Jackson 2 to Gson and JSON-B, whose annotations it ignores. With Spring Boot
- *       3.5, name your library in {@code spring.http.converters.preferred-json-mapper}. With any
- *       version, give a {@code RestClient} or {@code RestTemplate} that you make yourself its
- *       converters.
+ *       3.5, the start is refused until you name your library in {@code
+ *       spring.http.converters.preferred-json-mapper}. With any version, give a {@code RestClient}
+ *       or {@code RestTemplate} that you make yourself its converters.
  *   <li>Spring's HTTP clients can read CBOR. Only {@code RestTemplate} adds it to the header {@code
  *       Accept}, so set that header yourself if a server prefers CBOR.
  * </ul>
