@@ -26,9 +26,9 @@ import org.raftactors.state.internal.views.Entries;
  *
  * <p>Each process compares its function with a sample of the view and of the rows before its first
  * search, and with each row that it finds. Nodes go on to compare all rows, about a thousand a
- * second. A process that finds a difference rejects searches. The view is rebuilt once no node with
- * the earlier function is left. If a change concerns so few rows that a sample may miss them, give
- * the view a new name.
+ * second. A process that finds a difference rejects searches, until the view is rebuilt or no row
+ * differs any more. The view is rebuilt once no node with the earlier function is left. If a change
+ * concerns so few rows that a sample may miss them, give the view a new name.
  *
  * @param name 1 to 64 letters, digits, dots, dashes and underscores
  * @param prefix selects the rows whose names begin with it, in all keys; may be empty

@@ -259,6 +259,57 @@ class ViewScenariosTest {
     }
   }
 
+  /** The later nodes see no difference, so they go on with the view instead of rebuilding it. */
+  @Test
+  void changedFunction_servesOnEveryNode_whenTheRowThatDifferedHasGone() {
+    var narrow = view("numbers", value -> termsOf(value.equals("v 3") ? "v" : value));
+    try (var cluster = new ViewCluster(1, 3, BY_NUMBER).start()) {
+      cluster.fill(4);
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo(FOUR);
+      cluster.deploy(cluster.node(1), narrow);
+      assertThat(cluster.outcome(cluster.node(1), narrow)).isEqualTo("view-changed");
+
+      cluster.write("k3 erase");
+      assertThat(cluster.firstAnswer(cluster.node(3), BY_NUMBER)).isEqualTo("k0 k1 k2");
+      cluster.deploy(cluster.node(2), narrow);
+      cluster.deploy(cluster.node(3), narrow);
+
+      for (Machine at : cluster.site.serving()) {
+        assertThat(cluster.firstAnswer(at, narrow)).isEqualTo("k0 k1 k2");
+      }
+    }
+  }
+
+  @Test
+  void changedFunction_staysRejected_whileItsPredecessorWritesOtherTerms() {
+    var wider = view("numbers", value -> termsOf(value.equals("v") ? "v 9" : value));
+    try (var cluster = new ViewCluster(1, 2, BY_NUMBER)) {
+      cluster.bound("rows that a page scans", 4).start();
+      for (int i = 10; i < 90; i++) {
+        cluster.write("k0 put r/%s %s".formatted(i, i == 10 || i == 89 ? "v" : "w"));
+      }
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEmpty();
+      cluster.deploy(cluster.node(1), wider);
+      assertThat(cluster.outcome(cluster.node(1), wider)).isEqualTo("view-changed");
+
+      cluster.write("k0 put r/10 w");
+      assertStaysChanged(cluster, wider);
+      cluster.write("k0 erase");
+      assertThat(cluster.firstAnswer(cluster.node(1), wider)).isEmpty();
+
+      cluster.write("k0 put r/0 v");
+      cluster.pass(20);
+      cluster.write("k0 erase");
+      assertStaysChanged(cluster, wider);
+    }
+  }
+
+  private static void assertStaysChanged(ViewCluster cluster, RaftView<String> view) {
+    for (int i = 0; i < 20; i++, cluster.pass(1)) {
+      assertThat(cluster.outcome(cluster.node(1), view)).isEqualTo("view-changed");
+    }
+  }
+
   /** The stored rows agree with the new function, so only the source rows can show the change. */
   @ParameterizedTest
   @ValueSource(strings = {"function", "prefix"})

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,14 +34,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first sample of a generation decides whether the process may search. It has the first
  * pages, which hold random keys, and the keys at which any process has found a difference. After
- * that, each step compares one more page, so that all rows get their turn. A difference lasts until
- * the next generation.
+ * that, each step compares one more page, so that all rows get their turn.
+ *
+ * <p>A difference ends with its generation, or when a later pass over all rows shows none. The rows
+ * that differed may be gone before the other nodes get this function, and then nobody rebuilds the
+ * view. A difference after such a pass is the work of the lease's holder, so it lasts while that
+ * holder does.
  *
  * <p>Thread-safe. One step runs at a time, on a thread that may block. Nothing is durable.
  */
 final class ViewCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ViewCheck.class);
   private static final int FIRST_PAGES = 3;
+  private static final int PAGES_WHILE_REJECTING = 16;
   private static final long FIRST_PASS_PAUSE = Duration.ofMillis(900).toNanos();
   private static final long LATER_PAUSE = Duration.ofSeconds(5).toNanos();
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -61,7 +67,11 @@ final class ViewCheck {
   final RaftView<?> view;
   private final Views views;
   private final RowPages pages;
-  private final Set<Long> differsIn = ConcurrentHashMap.newKeySet();
+
+  /** The place of the latest difference in each generation that has one. */
+  private final Map<Long, byte[]> differences = new ConcurrentHashMap<>();
+
+  private volatile long lastDoubt;
   private volatile long storedAgreeIn = -1;
   private volatile @Nullable Scope agreed;
 
@@ -69,6 +79,9 @@ final class ViewCheck {
   private byte[] cursor = NONE;
   private boolean hasPassed;
   private long versionOfPass;
+  private byte[] goneDifference = NONE;
+  private String holderOfPass = "";
+  private @Nullable String clearedHolder;
   private long endedAt;
   private CompletableFuture<?> step = CompletableFuture.completedFuture(this);
 
@@ -79,7 +92,7 @@ final class ViewCheck {
   }
 
   boolean differs(Status status) {
-    return differsIn.contains(status.generation());
+    return differences.containsKey(status.generation());
   }
 
   /** Tells whether a whole first sample has shown no difference. */
@@ -92,20 +105,28 @@ final class ViewCheck {
     return !differs(status) && storedAgreeIn == status.generation();
   }
 
-  /** Notes a difference, and lets all other processes compare that key. */
-  void differsAt(Status status, long position) {
-    if (differsIn.add(status.generation())) {
+  /**
+   * Notes a difference at or after a place, and lets all other processes compare that key. That
+   * delays their searches, so they hear of a further key only if its difference has lasted.
+   */
+  void differsAt(Status status, byte[] place) {
+    long position = RowPage.positionOf(place);
+    byte[] before = differences.put(status.generation(), place);
+    if (before == null) {
       LOG.warn(
           "view {} was built with another function, so this process rejects its searches. It is"
               + " rebuilt once no node with that function is left",
           view.name());
+    }
+    if (before == null || (position == RowPage.positionOf(before) && position != lastDoubt)) {
+      lastDoubt = position;
       var unused = views.change(new Doubt(view.name(), position));
     }
   }
 
   /** Begins a step if one is due. The future of the running step never fails. */
   synchronized CompletableFuture<?> proceed(Status status) {
-    if (step.isDone() && status.generation() > 0 && !differs(status) && isDue(status)) {
+    if (step.isDone() && status.generation() > 0 && isDue(status)) {
       step =
           CompletableFuture.runAsync(() -> run(status), views.blocking)
               .handle((done, unavailable) -> endedAt = views.process.nanoTime());
@@ -115,7 +136,13 @@ final class ViewCheck {
 
   private boolean isDue(Status status) {
     long pause = views.process.nanoTime() - endedAt;
-    if (!agrees(status)) {
+    if (!status.lease().holder().equals(clearedHolder)) {
+      clearedHolder = null;
+    }
+    if (differs(status)) {
+      boolean isInPass = differences.get(status.generation()) == goneDifference;
+      return clearedHolder == null && pause >= (isInPass ? FIRST_PASS_PAUSE : LATER_PAUSE);
+    } else if (!agrees(status)) {
       return !storedRowsAgree(status) || isFollowing(status) || pause >= LATER_PAUSE;
     }
     return (cursor.length > 0 || status.content().version() != versionOfPass)
@@ -127,8 +154,11 @@ final class ViewCheck {
   }
 
   private void run(Status status) {
+    byte[] difference = differences.get(status.generation());
     if (!status.content().offset().isEmpty() && !views.reachOf(status).isOfRows(pages.prefix())) {
-      differsAt(status, 0);
+      differsAt(status, RowPage.cursorAt(0));
+    } else if (difference != null) {
+      compareAgain(status, difference);
     } else if (!agrees(status)) {
       sampleFirst(status);
     } else {
@@ -136,6 +166,28 @@ final class ViewCheck {
       byte[] next = compare(status, cursor.length == 0 ? RowPage.cursorAt(0) : cursor);
       cursor = next == null ? cursor : next;
       hasPassed |= cursor.length == 0;
+    }
+  }
+
+  /** Looks whether a difference has gone, and then goes on with the pass that may end it. */
+  private void compareAgain(Status status, byte[] difference) {
+    if (difference != goneDifference) {
+      if (compare(status, difference) == null) {
+        return;
+      }
+      goneDifference = difference;
+      holderOfPass = status.lease().holder();
+      cursor = RowPage.cursorAt(0);
+    }
+    for (int i = 0; i < PAGES_WHILE_REJECTING && cursor.length > 0; i++) {
+      byte[] next = compare(status, cursor);
+      if (next == null) {
+        return;
+      }
+      cursor = next;
+    }
+    if (cursor.length == 0 && differences.remove(status.generation(), difference)) {
+      clearedHolder = holderOfPass;
     }
   }
 
@@ -171,7 +223,7 @@ final class ViewCheck {
     Answer sample = views.process.join(views.read(new Sample(view.name(), from)));
     for (Item row : sample.items()) {
       if (!gives(row.value(), terms -> Arrays.equals(terms, row.terms()))) {
-        differsAt(sample.status(), RowPage.positionOf(row.name()));
+        differsAt(sample.status(), row.name());
         return null;
       }
     }
@@ -179,6 +231,7 @@ final class ViewCheck {
   }
 
   /** Compares one page. Returns the cursor after it, or null unless it is known to agree. */
+  @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole place.
   private byte @Nullable [] compare(Status status, byte[] from) {
     Set<List<ByteBuffer>> suspects = Set.of();
     for (int round = 0; round < ROUNDS; round++) {
@@ -207,7 +260,8 @@ final class ViewCheck {
       }
       suspects = missing;
     }
-    differsAt(status, suspects.stream().mapToLong(it -> it.getFirst().getLong(0)).min().orElse(0));
+    var places = suspects.stream().map(it -> it.getFirst().array());
+    differsAt(status, places.min(Arrays::compareUnsigned).orElseThrow());
     return null;
   }
 

@@ -22,6 +22,7 @@ import org.raftactors.cluster.internal.client.views.ViewMessages.Find;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Item;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Status;
 import org.raftactors.cluster.internal.client.views.ViewMessages.StatusOf;
+import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.support.codec.bounded.CodecCalls;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
 import org.raftactors.internal.support.process.ThreadContext;
@@ -176,7 +177,7 @@ final class ViewSearch<V> {
       String key = Entries.keyOf(entry.name());
       V value = valueIfListedRightly(entry);
       if (value == null) {
-        check.differsAt(answer.result().status(), views.keys().position(key));
+        check.differsAt(answer.result().status(), RowPage.cursorAt(views.keys().position(key)));
         reject(rejected(RejectCause.VIEW_CHANGED));
         return;
       }
