@@ -484,6 +484,13 @@ class ViewScenariosTest {
         cluster.ask(at, node -> projection.whenCaughtUp(within)).resultOrThrow();
         assertThat(database.rows).hasValue(rows);
       }
+      var wider =
+          cluster.send(
+              at,
+              client ->
+                  RaftProjection.ofRows("rows", client, database, "", database)
+                      .whenCaughtUp(within));
+      assertThat(cluster.answer(wider)).as("with another prefix").isInstanceOf(Rejection.class);
     }
   }
 

@@ -71,6 +71,12 @@ public final class CatchingUp {
     return loading;
   }
 
+  /** A runner of an earlier deployment may still copy the rows of another prefix. */
+  private boolean isComplete(Reach reach) {
+    Target.RowCopy rows = target.rows();
+    return reach.isComplete() && (rows == null || reach.isOfRows(rows.pages().prefix()));
+  }
+
   /** Asking a group for its id appends to its log, so the answer is kept. */
   private CompletableFuture<ClusterMarks> marks() {
     long epoch = frontier.logs.groupEpoch();
@@ -113,10 +119,10 @@ public final class CatchingUp {
                   (reach, failure) -> {
                     if (failure != null) {
                       end.completeExceptionally(failure);
-                    } else if (reach.isComplete() && reach.covers(tokens.result())) {
+                    } else if (isComplete(reach) && reach.covers(tokens.result())) {
                       end.complete(new ReadResult.Answered<>(Done.getInstance(), tokens.token()));
                     } else {
-                      last = expired(reach.isComplete() ? "is behind" : "is not completely built");
+                      last = expired(isComplete(reach) ? "is behind" : "is not completely built");
                       boolean isOutdated = frontier.isOutdated(tokens.result());
                       later(isOutdated ? () -> begin(within) : () -> poll(tokens, within));
                     }
