@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
@@ -554,10 +555,22 @@ public final class RaftProjection<C, Q, R, T> {
    * @throws IllegalArgumentException if the actor system runs another projection with this name
    */
   public Running start(ActorSystem<?> system) {
-    return start(system, false);
+    return start(system, Runner.Means.ofApplication(system), false);
   }
 
-  private Running start(ActorSystem<?> system, boolean moves) {
+  /**
+   * Starts a runner of the library, which keeps to its own threads and bounds.
+   *
+   * @param system the actor system of the client
+   * @param means what the runner may use
+   * @return the handle of the runner
+   */
+  @InternalApi
+  public Running startWith(ActorSystem<?> system, Runner.Means means) {
+    return start(system, means, false);
+  }
+
+  private Running start(ActorSystem<?> system, Runner.Means means, boolean moves) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     AtomicReference<@Nullable Throwable> trouble = new AtomicReference<>();
     String name = feed.name();
@@ -568,6 +581,7 @@ public final class RaftProjection<C, Q, R, T> {
             name,
             feed.logs(),
             target,
+            means,
             batchSize,
             hold,
             feed.outcomes(),
@@ -597,7 +611,8 @@ public final class RaftProjection<C, Q, R, T> {
   private Behavior<Done> behavior(boolean moves) {
     return Behaviors.<Object>setup(
             context -> {
-              Running running = start(context.getSystem(), moves);
+              ActorSystem<?> system = context.getSystem();
+              Running running = start(system, Runner.Means.ofApplication(system), moves);
               context.pipeToSelf(running.ended, (done, failure) -> running);
               return Behaviors.receive(Object.class)
                   .onMessage(Running.class, any -> afterEnd(running))

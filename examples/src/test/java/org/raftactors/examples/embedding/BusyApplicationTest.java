@@ -54,8 +54,11 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
+import org.raftactors.state.RaftView;
 import org.raftactors.state.Rows;
+import org.raftactors.state.Search;
 import org.raftactors.state.StateStore;
+import org.raftactors.state.Term;
 import org.raftactors.testkit.internal.ports.FreePorts;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -135,20 +138,7 @@ class BusyApplicationTest {
   @ValueSource(strings = {"raft-node.conf", "raft-guest.conf"})
   void nodeAndRemoteClient_serve(String include) {
     int port = FreePorts.one();
-    String nodes = "[\"n1@127.0.0.1:" + port + "\"]";
-    String seeds = "roles = [raft-node], seed-nodes = [\"pekko://busy@127.0.0.1:" + port + "\"]";
-    ActorSystem<Void> system =
-        start(
-            """
-            include required(classpath("%s"))
-            pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
-            pekko.cluster { jmx.enabled = off, %s }
-            pekko.cluster.run-coordinated-shutdown-when-down = off
-            pekko.coordinated-shutdown.reason-overrides."org.raftactors.cluster.RaftNode$Refused".exit-jvm = off
-            raft-actors.node { node-id = n1, initial-nodes = %s }
-            raft-actors.node { bootstrap = on, partitions = 1, exit-grace = off }
-            """
-                .formatted(include, port, include.contains("guest") ? seeds : "", nodes));
+    ActorSystem<Void> system = startNode(include, port);
     ActorSystem<Void> other =
         start(
             """
@@ -157,7 +147,7 @@ class BusyApplicationTest {
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             raft-actors.remote { nodes = %s }
             """
-                .formatted(nodes));
+                .formatted(nodesAt(port)));
 
     block(system.executionContext(), THREADS);
 
@@ -173,6 +163,25 @@ class BusyApplicationTest {
     assertServes(remote);
     assertOwnMailboxesAndThreads(system);
     assertOwnMailboxesAndThreads(other);
+  }
+
+  @Test
+  void view_serves_withoutTheDispatcherForBlockingWork() {
+    ActorSystem<Void> system = startNode("raft-node.conf", FreePorts.one());
+    var view = new RaftView<>("ends", "end", TEXT, end -> List.of(Term.of(end)));
+    var application = application(system);
+    done(RaftNode.get(system).start(application, view));
+    var client = RaftNode.get(system).client(application);
+    block(system.dispatchers().lookup(DispatcherSelector.blocking()), THREADS);
+
+    assertServes(client);
+
+    await()
+        .atMost(CEILING)
+        .until(
+            () -> done(client.find(view, Search.of("called"))),
+            found ->
+                found instanceof ReadResult.Answered<?> && !found.resultOrThrow().rows().isEmpty());
   }
 
   @Test
@@ -202,6 +211,25 @@ class BusyApplicationTest {
                         replica, to -> Propose.of(TEXT, "end", to), CEILING, system.scheduler())),
             ProposalResult.Committed.class::isInstance);
     assertOwnMailboxesAndThreads(system);
+  }
+
+  private static String nodesAt(int port) {
+    return "[\"n1@127.0.0.1:" + port + "\"]";
+  }
+
+  private ActorSystem<Void> startNode(String include, int port) {
+    String seeds = "roles = [raft-node], seed-nodes = [\"pekko://busy@127.0.0.1:" + port + "\"]";
+    return start(
+        """
+        include required(classpath("%s"))
+        pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+        pekko.cluster { jmx.enabled = off, %s }
+        pekko.cluster.run-coordinated-shutdown-when-down = off
+        pekko.coordinated-shutdown.reason-overrides."org.raftactors.cluster.RaftNode$Refused".exit-jvm = off
+        raft-actors.node { node-id = n1, initial-nodes = %s }
+        raft-actors.node { bootstrap = on, partitions = 1, exit-grace = off }
+        """
+            .formatted(include, port, include.contains("guest") ? seeds : "", nodesAt(port)));
   }
 
   private ActorSystem<Void> start(String settings) {

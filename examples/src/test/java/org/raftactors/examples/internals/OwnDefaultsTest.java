@@ -30,7 +30,7 @@ class OwnDefaultsTest {
   /** These run the application's own code, or never run in production. */
   private static final Pattern EXEMPT =
       Pattern.compile(
-          ".*\\.(testkit\\..*|internal\\.actor\\.LeaderWorkers|client\\.projection\\.Runner)");
+          ".*\\.(testkit\\..*|internal\\.actor\\.LeaderWorkers|client\\.projection\\.Runner\\$Means)");
 
   @Test
   void library_usesNoDefaultOfTheApplication() {

@@ -436,6 +436,37 @@ class ViewScenariosTest {
     }
   }
 
+  /** A batch has all that the runner has buffered, and the function sees only its last value. */
+  @Test
+  void laggingView_buffersLittleOfTheLog() {
+    List<Integer> indexed = new ArrayList<>();
+    try (var cluster = new ViewCluster(1, 1, BY_NUMBER).start()) {
+      cluster.fill(1);
+      assertThat(cluster.firstAnswer(cluster.any(), BY_NUMBER)).isEqualTo("k0");
+      cluster.deployEverywhere();
+      for (int i = 1; i <= 30; i++) {
+        cluster.write("k0 put r/0 %s %s".formatted("v".repeat(100_000), i));
+      }
+      var slow =
+          view(
+              "numbers",
+              value -> {
+                var process = cluster.node(1).process().process();
+                process.join(process.timer(Duration.ofSeconds(1).toNanos()));
+                indexed.addAll(ViewCluster.numbersOf(value));
+                return termsOf(value);
+              });
+
+      cluster.deployEverywhere(slow);
+
+      cluster.until("the last write is indexed", () -> indexed.contains(30));
+      List<Integer> ends = indexed.stream().distinct().toList();
+      assertThat(IntStream.range(1, ends.size()).map(i -> ends.get(i) - ends.get(i - 1)))
+          .isNotEmpty()
+          .allMatch(writes -> writes < 10);
+    }
+  }
+
   @Test
   void largeView_isRefused_whileWritesGoOn() {
     try (var cluster = new ViewCluster(1, 1, BY_NUMBER)) {

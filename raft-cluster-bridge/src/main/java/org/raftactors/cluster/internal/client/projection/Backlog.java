@@ -24,9 +24,6 @@ import org.raftactors.internal.commands.stream.FollowedCommand;
  */
 final class Backlog {
 
-  /** Beyond this size of commands, only partitions without a waiting element may add an element. */
-  static final long MOST_BYTES = 16 << 20;
-
   /**
    * The content of one commit.
    *
@@ -36,6 +33,10 @@ final class Backlog {
   record Batch(List<LogEvent<FollowedCommand>> events, Offset after) {}
 
   private final int batchSize;
+
+  /** Beyond this size of commands, only partitions without a waiting element may add an element. */
+  private final long mostBytes;
+
   private final List<LogEvent<FollowedCommand>> events = new ArrayList<>();
   private final Map<PartitionId, Integer> counts = new HashMap<>();
 
@@ -47,8 +48,9 @@ final class Backlog {
   /** The size of the next batch. It is 1 after a failure, and doubles with each success. */
   private int limit;
 
-  Backlog(int batchSize) {
+  Backlog(int batchSize, long mostBytes) {
     this.batchSize = batchSize;
+    this.mostBytes = mostBytes;
     this.limit = batchSize;
   }
 
@@ -77,7 +79,7 @@ final class Backlog {
    */
   boolean hasRoomFor(PartitionId partition) {
     return !has(partition)
-        || (!absorbing.contains(partition) && events.size() < 2L * batchSize && bytes < MOST_BYTES);
+        || (!absorbing.contains(partition) && events.size() < 2L * batchSize && bytes < mostBytes);
   }
 
   boolean has(PartitionId partition) {

@@ -18,6 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
@@ -64,6 +65,19 @@ public final class Runner {
   private static final int MOST_KEYS = 5;
 
   /**
+   * What a runner may use of its process.
+   *
+   * @param threads make the calls of the target, which block
+   * @param backlogBytes the size of the commands and outcomes that it buffers
+   */
+  public record Means(Executor threads, long backlogBytes) {
+    /** Returns the means for the application's handlers. */
+    public static Means ofApplication(ActorSystem<?> system) {
+      return new Means(system.dispatchers().lookup(DispatcherSelector.blocking()), 16 << 20);
+    }
+  }
+
+  /**
    * A projection, and what its runner tells the application.
    *
    * @param moves true if a failed runner is sure to get a successor, perhaps in another process
@@ -75,6 +89,7 @@ public final class Runner {
       String name,
       ProjectedLogs logs,
       Target target,
+      Means means,
       int batchSize,
       Duration hold,
       boolean outcomes,
@@ -136,12 +151,11 @@ public final class Runner {
     this.setup = setup;
     this.timers = timers;
     this.actor = self::tell;
-    Executor threads = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-    this.blocking = Tracing.get(context.getSystem()).outsideRequests(threads);
+    this.blocking = Tracing.get(context.getSystem()).outsideRequests(setup.means().threads());
     this.delay = new Delay(setup.name(), context.getSystem());
     this.feedback = new Feedback(ProcessEnvironment.of(context.getSystem())::nanoTime);
     this.rows = setup.target().rows();
-    this.backlog = new Backlog(setup.batchSize());
+    this.backlog = new Backlog(setup.batchSize(), setup.means().backlogBytes());
     this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor, setup.outcomes());
     this.holds =
         new Holds(

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftProjection;
+import org.raftactors.cluster.internal.client.projection.Runner;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Answer;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Claim;
 import org.raftactors.cluster.internal.client.views.ViewMessages.Release;
@@ -34,6 +35,9 @@ final class ViewKeeper {
 
   /** A view that nobody runs should not delay merges and purges for long. */
   private static final Duration HOLD = Duration.ofSeconds(30);
+
+  /** One node may run all views, and under many writes they all lag, each with a full buffer. */
+  private static final long BACKLOG_BYTES = 1 << 20;
 
   private record Run(long generation, ViewWriter writer, RaftProjection.Running runner) {}
 
@@ -136,7 +140,9 @@ final class ViewKeeper {
     var writer = new ViewWriter(views, check.view, holder);
     var projection =
         RaftProjection.ofRows("view." + name, views.source, writer, check.view.prefix(), writer);
-    run = new Run(status.generation(), writer, projection.withHold(HOLD).start(views.system));
+    var means = new Runner.Means(new WriterThreads(views.process), BACKLOG_BYTES);
+    var runner = projection.withHold(HOLD).startWith(views.system, means);
+    run = new Run(status.generation(), writer, runner);
   }
 
   private void end(Run own) {

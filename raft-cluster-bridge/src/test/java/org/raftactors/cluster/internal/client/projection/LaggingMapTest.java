@@ -102,6 +102,7 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
                 "copy",
                 this,
                 this,
+                Runner.Means.ofApplication(kit.system()),
                 1,
                 Duration.ofMinutes(10),
                 false,

@@ -21,7 +21,7 @@ class ProjectionRulesTest {
   private static final PartitionId P1 = new PartitionId(1);
   private static final PartitionId P2 = new PartitionId(2);
 
-  private final Backlog backlog = new Backlog(4);
+  private final Backlog backlog = new Backlog(4, 1_000);
   private Offset offset = Offset.parse("v1 3 1.1.1.1 2.1.1.1");
 
   private void arrives(String token, int bytes) {
@@ -176,7 +176,7 @@ class ProjectionRulesTest {
     assertThat(commit()).isEqualTo("v1 3 1.1.1.9 2.1.1.1");
     assertThat(backlog.has(P1)).isFalse();
 
-    arrives("1.1.1.10", (int) Backlog.MOST_BYTES);
+    arrives("1.1.1.10", 1_000);
     assertThat(backlog.hasRoomFor(P1)).isFalse();
     commit();
     arrives("1.1.1.11", 1);
