@@ -37,11 +37,11 @@
  *       down.
  * </ul>
  *
- * <p>Pekko needs a thread of the default dispatcher to run an actor that you spawn there, to start
- * the streams of a view or projection, and to accept a connection in a process without a node. It
- * opens connections on {@code default-blocking-io-dispatcher}. If you block these, send a group's
- * requests to its {@code ref()} or {@code client()}, and spawn plain replicas on {@code
- * raft-actors.dispatcher}. The library's threads inherit no {@code InheritableThreadLocal}.
+ * <p>Pekko needs a thread of the default dispatcher to run an actor that you spawn there, and to
+ * accept a connection in a process without a node. It opens connections on {@code
+ * default-blocking-io-dispatcher}. If you block these, send a group's requests to its {@code ref()}
+ * or {@code client()}, and spawn plain replicas on {@code raft-actors.dispatcher}. The library's
+ * threads inherit no {@code InheritableThreadLocal}.
  *
  * <p>{@code RaftNode.stop} ends the node's actors, and frees its state machines. A group ends when
  * its replicas have stopped and you have dropped it and its client. The open stores, the journal

@@ -166,10 +166,11 @@ class BusyApplicationTest {
   }
 
   @Test
-  void view_serves_withoutTheDispatcherForBlockingWork() {
+  void view_serves() {
     ActorSystem<Void> system = startNode("raft-node.conf", FreePorts.one());
     var view = new RaftView<>("ends", "end", TEXT, end -> List.of(Term.of(end)));
     var application = application(system);
+    block(system.executionContext(), THREADS);
     done(RaftNode.get(system).start(application, view));
     var client = RaftNode.get(system).client(application);
     block(system.dispatchers().lookup(DispatcherSelector.blocking()), THREADS);

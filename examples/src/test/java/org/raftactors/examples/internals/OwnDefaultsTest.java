@@ -24,13 +24,15 @@ class OwnDefaultsTest {
                   "(ActorContext|Adapter).spawn\\w*\\((?!.*Props)",
                   "ActorSystem.(executionContext|dispatcher|getDispatcher)\\(",
                   "typed.ActorSystem.eventStream\\(", // Its actor runs on the default dispatcher.
+                  "stream.javadsl.\\w+.run\\w*\\(.*(ClassicActorSystemProvider|ActorSystem)\\)",
                   "Patterns.(after|retry)\\(.*ClassicActorSystemProvider")
               + ")");
 
-  /** These run the application's own code, or never run in production. */
+  /** These run the application's own code or its operators' tools, or never run in production. */
   private static final Pattern EXEMPT =
       Pattern.compile(
-          ".*\\.(testkit\\..*|internal\\.actor\\.LeaderWorkers|client\\.projection\\.Runner\\$Means)");
+          ".*\\.(testkit\\..*|internal\\.actor\\.LeaderWorkers|client\\.projection\\.Runner\\$Means"
+              + "|http\\.AdminPort|journal\\.internal\\.(admin|moving)\\..*)");
 
   @Test
   void library_usesNoDefaultOfTheApplication() {

@@ -13,14 +13,12 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.dispatch.Dispatchers;
-import org.apache.pekko.stream.ActorAttributes;
-import org.apache.pekko.stream.Attributes;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * The mailbox and the threads of the library's actors, streams and callbacks. Pekko's defaults
- * belong to the application, which may bound the mailboxes and block the threads. {@code
- * OwnDefaultsTest} fails if the library uses such a default.
+ * The mailbox and the threads of the library's actors, {@linkplain OwnStreams streams} and
+ * callbacks. Pekko's defaults belong to the application, which may bound the mailboxes and block
+ * the threads. {@code OwnDefaultsTest} fails if the library uses such a default.
  *
  * <p>The library treats Pekko's other settings as follows.
  *
@@ -48,7 +46,7 @@ public final class OwnActors {
   /** The path of the mailbox, by which an actor is known as the library's. */
   private static final String MAILBOX = "raft-actors.mailbox";
 
-  private static final String DISPATCHER = "raft-actors.dispatcher";
+  static final String DISPATCHER = "raft-actors.dispatcher";
 
   /** For an actor below {@code /system}. */
   public static final Props PROPS = on(DISPATCHER);
@@ -56,9 +54,6 @@ public final class OwnActors {
   /** For an actor that shares the dispatcher of its parent. */
   public static final Props CHILD =
       MailboxSelector.fromConfig(MAILBOX).withDispatcherSameAsParent();
-
-  /** For a whole stream, just before it is run. */
-  public static final Attributes STREAM = ActorAttributes.dispatcher(DISPATCHER);
 
   private OwnActors() {}
 

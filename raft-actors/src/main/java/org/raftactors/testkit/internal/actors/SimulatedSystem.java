@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import scala.concurrent.Await;
 import scala.concurrent.duration.Duration;
 
@@ -116,6 +117,7 @@ public final class SimulatedSystem implements AutoCloseable {
   public static SimulatedSystem start() {
     ActorSystem system = ActorSystem.create("simulation-" + SYSTEMS.incrementAndGet(), config());
     SystemMaterializer.get(system).materializer();
+    OwnStreams.of(system);
     SimulatedSystem simulated = new SimulatedSystem(system);
     WarmUp.run(simulated);
     return simulated;

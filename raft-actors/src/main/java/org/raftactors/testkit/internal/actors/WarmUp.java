@@ -12,6 +12,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import org.raftactors.testkit.Operation;
 
 /**
@@ -46,6 +47,10 @@ final class WarmUp implements StateMachine<String, String, String> {
   static void run(SimulatedSystem system) {
     ActorSystem classic = system.classic();
     Source.single("stream").runWith(Sink.ignore(), classic).toCompletableFuture().join();
+    Source.single("stream")
+        .runWith(Sink.ignore(), OwnStreams.of(classic))
+        .toCompletableFuture()
+        .join();
     Run.execute(system, PLAN, 0);
   }
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -73,21 +74,23 @@ class RemoteLinkScenariosTest {
     assertThat(frames("answer")).isPositive();
   }
 
-  /** The client's own connection stays open if only the answer is lost. */
+  /**
+   * The client's own connection stays open if only the answer is lost. Each case has one write,
+   * because a second one would find the link closed, and use remoting.
+   */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void brokenLink_endsItsWritesLongBeforeTheNextProbe(boolean losesTheRequests) {
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void brokenLink_endsItsWritesLongBeforeTheNextProbe(boolean losesTheRequests, boolean hasId) {
     warm();
     long applied = cluster.appliedTo("k");
     Network.Fault loss = dropLinks(losesTheRequests, 0.999_999);
-    var plain = write();
-    var once = writeOnce();
+    var write = hasId ? writeOnce() : write();
     cluster.world.runFor(Duration.ofMillis(100));
     cluster.site.network().remove(loss);
 
-    assertThat(cluster.await(plain, 2)).isInstanceOf(ProposalResult.Unknown.class);
-    assertThat(cluster.await(once, 2)).isInstanceOf(ProposalResult.Committed.class);
-    assertThat(cluster.appliedTo("k")).isEqualTo(applied + (losesTheRequests ? 1 : 2));
+    assertThat(cluster.await(write, 2))
+        .isInstanceOf(hasId ? ProposalResult.Committed.class : ProposalResult.Unknown.class);
+    assertThat(cluster.appliedTo("k")).isEqualTo(applied + (losesTheRequests && !hasId ? 0 : 1));
     requestEachKind();
   }
 

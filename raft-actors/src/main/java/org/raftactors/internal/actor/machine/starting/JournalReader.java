@@ -17,7 +17,7 @@ import org.raftactors.internal.core.Effect;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.write.DurableState;
 import org.raftactors.internal.core.write.Written;
-import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import scala.util.Try;
 
 /**
@@ -88,8 +88,7 @@ public final class JournalReader {
               each -> collector.add((Written) each.event()) || endsAt(each.sequenceNr(), collector))
           .completionTimeout(TimerLimit.cut(timeout))
           .to(Sink.onComplete(done -> complete(result, done, collector)))
-          .withAttributes(OwnActors.STREAM)
-          .run(system);
+          .run(OwnStreams.of(system));
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }

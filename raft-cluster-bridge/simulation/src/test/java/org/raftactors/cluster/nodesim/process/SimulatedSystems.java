@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import scala.Function0;
 import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
@@ -147,6 +148,7 @@ public final class SimulatedSystems {
   private static ActorSystem<Void> create(String name, ActorSystemSetup setup) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, setup);
     var unused = SystemMaterializer.get(system).materializer(); // Its first use waits for an actor.
+    var unusedOwn = OwnStreams.of(system);
     return system;
   }
 

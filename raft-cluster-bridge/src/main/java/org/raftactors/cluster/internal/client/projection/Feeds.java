@@ -22,7 +22,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.Token;
 import org.raftactors.internal.commands.stream.FollowedCommand;
 import org.raftactors.internal.commands.stream.LogSource;
-import org.raftactors.internal.support.pekko.OwnActors;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import org.raftactors.internal.support.process.Stages;
 
 /**
@@ -91,8 +91,7 @@ final class Feeds {
                     .mapAsync(1, event -> deliver(feed, event))
                     .via(feed.end.flow())
                     .toMat(Sink.ignore(), Keep.right())
-                    .withAttributes(OwnActors.STREAM)
-                    .run(system),
+                    .run(OwnStreams.of(system)),
                 actor)
             .whenCompleteAsync((done, failure) -> ended(feed, Stages.cause(failure)), actor);
     return feed;

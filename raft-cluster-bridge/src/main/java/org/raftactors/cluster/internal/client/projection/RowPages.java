@@ -22,6 +22,7 @@ import org.raftactors.internal.commands.post.RowPage;
 import org.raftactors.internal.core.post.Letter;
 import org.raftactors.internal.core.post.Packet;
 import org.raftactors.internal.support.monitoring.LogText;
+import org.raftactors.internal.support.pekko.OwnStreams;
 import org.raftactors.internal.support.process.Stages;
 import org.raftactors.internal.support.util.KeySpace;
 
@@ -102,7 +103,7 @@ public final class RowPages {
                     ask(each, new byte[0])
                         .thenApply(answer -> tokenOf(pageOf(each, answer), lineage)));
     return Stages.plain(
-        tokens.runFold(first, Offset::afterReading, logs.engine.system()),
+        tokens.runFold(first, Offset::afterReading, OwnStreams.of(logs.engine.system())),
         logs.engine.process().executor());
   }
 
