@@ -122,6 +122,11 @@ public final class SnapshotLimits implements Extension {
     return heapWrites;
   }
 
+  /** {@return a number that grows while a backup's snapshots of states on the heap advance} */
+  public long heapProgress() {
+    return heapWrites.progress();
+  }
+
   /** {@return the bytes of the copies that were made for a backup, and wait for their turn} */
   public AtomicLong keptBytes() {
     return keptBytes;

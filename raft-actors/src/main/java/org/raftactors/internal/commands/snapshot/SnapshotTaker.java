@@ -311,7 +311,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     ActorRef<Command> self = getContext().getSelf();
     boolean isOfHeap = reserved != null && reserved.reservation().reached().getNow(false);
     Permits permits = isOfHeap ? limits.heapWrites() : limits.writes();
-    permit = permits.request(() -> self.tell(Granted.INSTANCE));
+    permit = permits.request(() -> self.tell(Granted.INSTANCE), work::parts);
   }
 
   private Behavior<Command> onTakeAnyway() {

@@ -88,6 +88,11 @@ final class SnapshotWork {
     return stopped;
   }
 
+  /** Counts the parts that the replica has written or checked. For any thread. */
+  long parts() {
+    return snapshots.effort().sample().parts();
+  }
+
   /** Tells whether nothing was written since the last call. */
   boolean standsStill() {
     long now = chunks.get();

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +45,14 @@ class BackupHeapTest implements Heap.Judge {
 
   private final World world = new World(1);
   private final List<CompletableFuture<ProposalResult<String>>> results = new ArrayList<>();
+  private final Map<String, Object> settings =
+      new HashMap<>(Map.of("raft-actors.node.partitions", PARTITIONS));
   private int copies;
   private int mostCopies;
   private boolean writes = true;
   private Duration writingTime = Duration.ofMillis(50);
+  private List<Integer> hangingViews = List.of();
+  private int begunViews;
 
   @SuppressWarnings("NullAway.Init") // JUnit sets it.
   @TempDir
@@ -83,7 +88,8 @@ class BackupHeapTest implements Heap.Judge {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
                   try {
-                    process.sleep(writingTime); // The disk is slow.
+                    // The disk is slow.
+                    process.sleep(hangingViews.contains(++begunViews) ? LONG : writingTime);
                   } catch (InterruptedException e) {
                     throw new IOException(e);
                   }
@@ -155,9 +161,22 @@ class BackupHeapTest implements Heap.Judge {
     assertFinished(backup, LONG);
   }
 
+  @Test
+  @Tag("long")
+  void writes_goOn_whenTheBackupHangsWhileOtherSnapshotsAdvance() {
+    settings.put("raft-actors.partition.snapshot-after-entries", 10);
+    settings.put("raft-actors.partition.snapshot-growth", 0);
+    hangingViews = List.of(4, 5);
+    var backup = begin(startWrites(Duration.ofMillis(500)));
+    world.runFor(Duration.ofSeconds(45));
+
+    assertThat(backup).isNotDone();
+    assertThat(begunViews).isGreaterThan(10);
+    assertAllCommitted();
+  }
+
   private NodeProcess startWrites(Duration every) {
     world.judgeHeaps(this);
-    Map<String, Object> settings = Map.of("raft-actors.node.partitions", PARTITIONS);
     Site site = new Site(world, new Shape(1, 0, 1_000_000, settings), machine -> null);
     site.onNewMachine(machine -> machine.install(this::start));
     site.addFounders();

@@ -19,12 +19,12 @@ import org.raftactors.internal.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.internal.commands.apply.ExactlyOnceState;
 import org.raftactors.internal.commands.snapshot.OfferedView;
 import org.raftactors.internal.commands.snapshot.Reservation;
+import org.raftactors.internal.commands.snapshot.SnapshotLimits;
 import org.raftactors.internal.commands.snapshot.SnapshotPostponed;
 import org.raftactors.internal.commands.snapshot.SnapshotTaker;
 import org.raftactors.internal.core.log.LogEntry;
 import org.raftactors.internal.core.log.LogPosition;
 import org.raftactors.internal.support.monitoring.ApplicationFailures;
-import org.raftactors.internal.support.monitoring.Monitor;
 import org.raftactors.internal.support.process.ProcessEnvironment;
 import org.raftactors.internal.support.util.CopiedView;
 
@@ -43,7 +43,8 @@ final class HostViews {
   /** The answer for a reservation whose turn does not come. */
   private static final SnapshotTaker.Command NO_TURN =
       new SnapshotTaker.NotTaken(
-          new SnapshotPostponed("the heap has no room for its view, and no snapshot advances"));
+          new SnapshotPostponed(
+              "the heap has no room for its view, and the snapshots ahead of it hang"));
 
   /** A disk or a view that hangs must not stop the other partitions for long. */
   private static final Duration LONGEST_STANDSTILL = Duration.ofSeconds(10);
@@ -51,7 +52,7 @@ final class HostViews {
   private final Tenancy tenancy;
   private final SnapshotSource source;
   private final UnansweredRequests.Progress progress;
-  private final Monitor monitor;
+  private final SnapshotLimits limits;
   private final boolean isOnHeap;
   private final AtomicLong allKeptBytes;
   private final long mostKeptBytes;
@@ -73,9 +74,9 @@ final class HostViews {
     this.tenancy = start.tenancy();
     this.source = source;
     this.progress = progress;
-    this.monitor = Monitor.get(system);
+    this.limits = start.blueprint().limits(system);
     this.isOnHeap = !start.traits().ownStorage();
-    this.allKeptBytes = start.blueprint().limits(system).keptBytes();
+    this.allKeptBytes = limits.keptBytes();
     this.mostKeptBytes = ProcessEnvironment.of(system).maxHeapBytes() / 8;
   }
 
@@ -141,7 +142,7 @@ final class HostViews {
 
   /**
    * Pauses the host instead, if the heap has no room for a view before its turn. Returns true then.
-   * If no snapshot advances meanwhile, the host goes on without the view, so the attempt fails.
+   * If no snapshot ahead of it advances, the host goes on without the view, so the attempt fails.
    */
   boolean waitsForTurn(HostTasks tasks, Runnable next) {
     Reservation own = Objects.requireNonNull(reservation);
@@ -149,14 +150,14 @@ final class HostViews {
     if (!isOnHeap || over.isDone() || allKeptBytes.get() < mostKeptBytes) {
       return false;
     }
-    long parts = monitor.snapshotParts();
+    long before = limits.heapProgress();
     var late = new CompletableFuture<Boolean>();
     Cancellable limit = tasks.after(LONGEST_STANDSTILL, () -> late.complete(true));
     tasks.pauseFor(
         CompletableFuture.anyOf(over, late),
         any -> {
           limit.cancel();
-          if (!over.isDone() && monitor.snapshotParts() == parts) {
+          if (!over.isDone() && limits.heapProgress() == before) {
             keep(NO_TURN);
           }
           next.run();
