@@ -350,8 +350,8 @@ public final class RaftRemote implements Extension {
    * and they have formed a new Pekko cluster without it. Its requests wait while no node confirms
    * that they still share a Pekko cluster. Any other client only logs a warning.
    *
-   * <p>A client outside the Pekko cluster of the nodes also stops if a quarantine of remoting
-   * separates it from most nodes, as after six hours of silence.
+   * <p>Any client also stops if a quarantine of remoting separates it from most nodes, as after six
+   * hours of silence. Nodes that have left its Pekko cluster, or were downed there, do not count.
    *
    * @return completes with a sentence that gives the reason; never fails
    */

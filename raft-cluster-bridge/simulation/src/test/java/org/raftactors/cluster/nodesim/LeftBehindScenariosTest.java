@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -26,7 +27,9 @@ import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Shape;
@@ -171,6 +174,60 @@ class LeftBehindScenariosTest {
     world.runFor(Duration.ofSeconds(4));
 
     assertServed(client);
+  }
+
+  /** Remoting does so after a pause of six hours. Without a resolver, nobody is downed for it. */
+  @ParameterizedTest
+  @CsvSource({"client, client", "client, nodes", "alone, client", "alone, nodes"})
+  void member_ends_onceAQuarantineSeparatesItFromMostNodes(String mode, String by) {
+    RemoteProcess client = member(FIRST_NODE, mode);
+    quarantine(client, 0, by);
+    world.runFor(Duration.ofSeconds(20));
+    assertServed(client);
+
+    quarantine(client, 1, by);
+    world.runFor(Duration.ofSeconds(20));
+
+    assertThat(client.shutdownReason()).containsInstanceOf(RaftRemote.OtherCluster.class);
+  }
+
+  @Test
+  void clientThatWasLeftBehind_ends_onceItHasQuarantinedMostNodes() {
+    RemoteProcess client = member(FIRST_NODE, "alone");
+    site.machines().forEach(Machine::kill);
+    startStoppedNodes();
+    assertServed(client);
+
+    quarantine(client, 0, "client");
+    quarantine(client, 1, "client");
+    world.runFor(Duration.ofSeconds(20));
+
+    assertThat(client.shutdownReason()).containsInstanceOf(RaftRemote.OtherCluster.class);
+  }
+
+  @Test
+  void member_waitsForMostNodes_whenItHasQuarantinedThemAfterTheirRemoval() {
+    RemoteProcess client = member(FIRST_NODE, "client");
+    List<Machine> lost = site.machines().subList(1, 3);
+    List<Endpoint> processes = lost.stream().map(at -> at.process().endpoint()).toList();
+    lost.forEach(Machine::kill);
+    var operator = SimulatedMembership.of(client.endpoint());
+    client.process().execute(() -> processes.forEach(it -> operator.down(it.address())));
+    await(
+        "both are quarantined",
+        () -> processes.stream().allMatch(client.endpoint()::hasQuarantined));
+    world.runFor(Duration.ofSeconds(20));
+
+    assertThat(client.shutdownReason()).isEmpty();
+  }
+
+  private void quarantine(RemoteProcess client, int node, String by) {
+    Endpoint ofNode = site.machines().get(node).process().endpoint();
+    if (by.equals("client")) {
+      client.endpoint().quarantine(ofNode.address(), ofNode.uid(), false);
+    } else {
+      ofNode.quarantine(client.endpoint().address(), client.endpoint().uid(), false);
+    }
   }
 
   private void formFrom(List<String> seeds) {

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,7 @@ final class Contacts {
     private long session;
     private long identifiedIn = Integer.MIN_VALUE;
     private int ignoredProbes;
-    private boolean isQuarantined;
+    private OptionalLong quarantined = OptionalLong.empty();
 
     Contact(long since) {
       this.since = since;
@@ -193,7 +195,7 @@ final class Contacts {
     contact.heard = heard;
     contact.heardIn = round;
     contact.ignoredProbes = 0;
-    contact.isQuarantined = false;
+    contact.quarantined = OptionalLong.empty();
     if (isOwn(contact)) {
       recovered = heard.lineage().size() > 1;
       ownHeardIn = round;
@@ -211,17 +213,24 @@ final class Contacts {
   }
 
   /** Notes that remoting drops all messages between this process and the one at an address. */
-  void quarantined(Place place) {
+  void quarantined(Place place, long uid) {
     Contact contact = contacts.get(place);
     if (contact != null) {
-      contact.isQuarantined = true;
+      contact.quarantined = OptionalLong.of(uid);
     }
   }
 
-  /** Tells whether most nodes will not answer this process until they restart. */
-  boolean isShutOut(ClusterMap map) {
+  /**
+   * Tells whether most nodes will not answer this process until they restart.
+   *
+   * @param runsOn tells by its uid whether a quarantined process is expected to keep running
+   */
+  boolean isShutOut(ClusterMap map, LongPredicate runsOn) {
     var all = ways(map).values().stream().map(way -> contacts.get(way.place())).toList();
-    return all.stream().filter(it -> it != null && it.isQuarantined && isSilent(it)).count()
+    return all.stream()
+            .filter(it -> it != null && isSilent(it))
+            .filter(it -> it.quarantined.stream().anyMatch(runsOn))
+            .count()
         > all.size() / 2;
   }
 

@@ -202,7 +202,7 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void nextRound() {
     contacts.replacement().ifPresent(listener::replaced);
-    if (contacts.isShutOut(routes.map())) {
+    if (contacts.isShutOut(routes.map(), uid -> shared == null || !shared.hasDeparted(uid))) {
       listener.replaced(SHUT_OUT);
     }
     checkPekkoCluster();
@@ -276,11 +276,8 @@ final class Prober extends AbstractBehavior<Object> {
     identity.getActorRef().ifPresent(node -> contacts.identified(placeOf(node.path().address())));
   }
 
-  /** Within one Pekko cluster, a quarantine follows the removal of a member, which then ends. */
   private void onQuarantine(UniqueAddress other) {
-    if (shared == null || !shared.wasShared()) {
-      contacts.quarantined(placeOf(other.address()));
-    }
+    contacts.quarantined(placeOf(other.address()), other.uid());
   }
 
   private static Place placeOf(Address address) {

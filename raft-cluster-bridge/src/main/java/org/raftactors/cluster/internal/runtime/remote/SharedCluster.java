@@ -88,8 +88,14 @@ final class SharedCluster {
         .reduce(atLeast, (one, other) -> other - one > 0 ? other : one);
   }
 
-  boolean wasShared() {
-    return wasShared;
+  /**
+   * Tells whether a node's process is no longer an active member of the client's Pekko cluster.
+   * Pekko then quarantines it as a matter of course, and the node returns with a new process.
+   */
+  boolean hasDeparted(long uid) {
+    return wasShared
+        && !cluster.isActive(uid)
+        && answers.values().stream().noneMatch(it -> it.uid() == uid && it.side() == Side.APART);
   }
 
   /** Tells whether the client can be sure that it has not been left behind. */

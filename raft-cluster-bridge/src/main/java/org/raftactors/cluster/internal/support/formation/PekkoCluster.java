@@ -73,6 +73,12 @@ public final class PekkoCluster {
     return stays(cluster.selfMember()) && !cluster.isTerminated();
   }
 
+  /** Tells whether the process with this uid is a member, and is neither leaving nor downed. */
+  public boolean isActive(long uid) {
+    return StreamSupport.stream(cluster.members().spliterator(), false)
+        .anyMatch(member -> member.uniqueAddress().longUid() == uid && stays(member));
+  }
+
   private static boolean stays(Member member) {
     MemberStatus status = member.status();
     return status.equals(MemberStatus.joining())
