@@ -134,6 +134,32 @@ class BusyApplicationTest {
     assertOwnMailboxesAndThreads(system);
   }
 
+  @Test
+  void laggingReplica_getsItsEntriesFromTheJournal() {
+    ActorSystem<Void> system = start("raft-actors.partition.tail-bytes = 192 KiB\n");
+    var group = RaftGroup.of(system, "chain", 3, application(system));
+    var own = DispatcherSelector.fromConfig("raft-actors.dispatcher");
+    block(system);
+    system.systemActorOf(group.replica(1), "user-1", own);
+    var second = system.systemActorOf(group.replica(2), "user-2", own);
+    var third = system.systemActorOf(group.replica(3), "user-3", own);
+    assertServes(group.client());
+
+    end(system, third);
+    for (int i = 0; i < 10; i++) {
+      write(group.client(), "x".repeat(100_000));
+    }
+    end(system, second);
+    system.systemActorOf(group.replica(3), "user-3-again", own);
+
+    assertServes(group.client());
+  }
+
+  private static void end(ActorSystem<?> system, ActorRef<?> replica) {
+    system.classicSystem().stop(Adapter.toClassic(replica));
+    await().atMost(CEILING).until(((ActorRefWithCell) Adapter.toClassic(replica))::isTerminated);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"raft-node.conf", "raft-guest.conf"})
   void nodeAndRemoteClient_serve(String include) {
@@ -267,12 +293,15 @@ class BusyApplicationTest {
     await().atMost(CEILING).until(() -> blocked.get() == threads);
   }
 
+  private static void write(RaftClient<String, String, String> client, String command) {
+    await()
+        .atMost(CEILING)
+        .until(() -> done(client.propose(command)), ProposalResult.Committed.class::isInstance);
+  }
+
   private static void assertServes(RaftClient<String, String, String> client) {
-    for (String command : List.of("reset", "write")) {
-      await()
-          .atMost(CEILING)
-          .until(() -> done(client.propose(command)), ProposalResult.Committed.class::isInstance);
-    }
+    write(client, "reset");
+    write(client, "write");
     await()
         .atMost(CEILING)
         .until(

@@ -26,9 +26,9 @@ import org.raftactors.persistence.rocksdb.internal.format.Payload;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.raftactors.persistence.rocksdb.internal.format.StoredRecord;
 import scala.Option;
+import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Operations of the read journal on a store. A stream reads a chunk on the read dispatcher when it
@@ -36,6 +36,8 @@ import scala.jdk.javaapi.FutureConverters;
  */
 @InternalApi
 public final class QueryOperations {
+
+  private static final ExecutionContext SAME_THREAD = ExecutionContext.fromExecutor(Runnable::run);
 
   private final StoreAccess store;
   private final ObjectCodec codec;
@@ -74,7 +76,7 @@ public final class QueryOperations {
     if (request != null) {
       return onDispatcher(() -> readEvents(request));
     }
-    return FutureConverters.asJava(
+    return plain(
         store.readAfter(
             new Locate(persistenceId),
             entry ->
@@ -133,7 +135,7 @@ public final class QueryOperations {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     // Waits for the store to be open, and for the writes queued before.
-    return FutureConverters.asJava(
+    return plain(
         store.readAfter(new OpenRequest(), ready -> Futures.successful(readIds(position))));
   }
 
@@ -149,7 +151,21 @@ public final class QueryOperations {
   }
 
   private <T> CompletionStage<T> onDispatcher(Callable<T> read) {
-    Future<T> future = Futures.future(read, store.engine().readDispatcher());
-    return FutureConverters.asJava(future);
+    return plain(Futures.future(read, store.engine().readDispatcher()));
+  }
+
+  /**
+   * A stream would take the outcome of Scala's own wrapper in the common pool, which the
+   * application may block.
+   */
+  private static <T> CompletionStage<T> plain(Future<T> future) {
+    var copy = new CompletableFuture<T>();
+    future.onComplete(
+        outcome ->
+            outcome.isSuccess()
+                ? copy.complete(outcome.get())
+                : copy.completeExceptionally(outcome.failed().get()),
+        SAME_THREAD);
+    return copy;
   }
 }
