@@ -39,7 +39,8 @@ final class JsonChoice implements BeanFactoryPostProcessor {
       if (ClassUtils.isPresent(other.getValue(), beans.getBeanClassLoader())) {
         String rule =
             "the class path has %s beside Jackson, which Raft Actors brings and which shows other"
-                + " fields. Set %s to '%s' or 'jackson', whichever has written your JSON so far";
+                + " fields. Set %s to '%s' or 'jackson', whichever has written your JSON so far."
+                + " @EnableWebMvc ignores that setting, and needs your own converters";
         throw new StartFailure(
             new IllegalStateException(
                 rule.formatted(other.getValue(), SETTINGS.getFirst(), other.getKey())),
