@@ -2,11 +2,18 @@ package org.raftactors.spring;
 
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.context.request.RequestScope;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.util.WebUtils;
@@ -14,21 +21,29 @@ import org.springframework.web.util.WebUtils;
 /** Finds the headers and cookies that the method of a controller takes as parameters. */
 final class BoundHeaders {
 
+  /** Spring keeps a context of evaluation for each instance of a scope. */
+  private static final RequestScope SCOPE = new RequestScope();
+
   private BoundHeaders() {}
 
   /**
    * Returns the values that the caller has sent. The name of a cookie gets a prefix with a blank,
    * which no header has. Part of the stored format, because these texts decide a fingerprint.
    */
-  static Map<String, String> of(HttpServletRequest servlet) {
+  static Map<String, String> of(HttpServletRequest servlet, @Nullable ApplicationContext context) {
     Map<String, String> bound = new HashMap<>();
     Object handler = servlet.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE);
     if (handler instanceof HandlerMethod method) {
       for (MethodParameter parameter : method.getMethodParameters()) {
         if (parameter.getParameterAnnotation(RequestHeader.class) instanceof RequestHeader header) {
-          bound.computeIfAbsent(name(header.name(), parameter), servlet::getHeader);
+          String name = name(header.name(), parameter, context);
+          List<String> values = Collections.list(servlet.getHeaders(name));
+          if (!values.isEmpty()) {
+            bound.put(name, String.join(",", values));
+          }
         } else if (parameter.getParameterAnnotation(CookieValue.class) instanceof CookieValue value
-            && WebUtils.getCookie(servlet, name(value.name(), parameter)) instanceof Cookie sent) {
+            && WebUtils.getCookie(servlet, name(value.name(), parameter, context))
+                instanceof Cookie sent) {
           bound.put("cookie " + sent.getName(), sent.getValue());
         }
       }
@@ -36,7 +51,17 @@ final class BoundHeaders {
     return bound;
   }
 
-  private static String name(String annotated, MethodParameter parameter) {
-    return annotated.isEmpty() ? parameter.getParameter().getName() : annotated;
+  /** Resolves placeholders and expressions, as Spring has done for the parameter. */
+  private static String name(
+      String annotated, MethodParameter parameter, @Nullable ApplicationContext context) {
+    String name = annotated.isEmpty() ? parameter.getParameter().getName() : annotated;
+    if (context instanceof ConfigurableApplicationContext configurable) {
+      var beans = configurable.getBeanFactory();
+      var expressions = beans.getBeanExpressionResolver();
+      String text = beans.resolveEmbeddedValue(name);
+      var scope = new BeanExpressionContext(beans, SCOPE);
+      return String.valueOf(expressions == null ? text : expressions.evaluate(text, scope));
+    }
+    return name;
   }
 }

@@ -11,10 +11,13 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.function.HandlerFunction;
 
 /**
- * A request with an id, whose body both a functional route and {@link RaftHttp} can read, in any
- * order. Spring calls {@link BodyAdvice} only for controllers.
+ * A request with an id, whose body a route can read after {@link RaftHttp}. A functional route can
+ * also read it first, because Spring calls {@link BodyAdvice} only for controllers.
  */
 final class KeptBody extends HttpServletRequestWrapper {
+
+  /** Marks a request whose body {@link RaftHttp} reads from the stream. */
+  static final String WANTED = KeptBody.class.getName() + ".wanted";
 
   private final BodyAdvice bodies;
   private @Nullable ServletInputStream whole;
@@ -28,7 +31,7 @@ final class KeptBody extends HttpServletRequestWrapper {
   public ServletInputStream getInputStream() throws IOException {
     ServletInputStream rest = super.getInputStream();
     Object route = getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE);
-    if (whole == null && route instanceof HandlerFunction) {
+    if (whole == null && (route instanceof HandlerFunction || getAttribute(WANTED) != null)) {
       byte[] kept = bodies.read(rest);
       setAttribute(Requests.BODY, kept);
       whole = new Whole(new ByteArrayInputStream(kept), rest);

@@ -21,8 +21,9 @@ import org.raftactors.cluster.WebRequest;
  *
  * <p>An id belongs to the request's principal, so the ids of two signed-in callers are separate.
  * Without a principal, a retry must repeat its credentials. Unless its id is a random UUID, it must
- * also repeat its session, and each single header and cookie that the controller takes as a
- * parameter. If you learn the caller in another way, as in a filter, use {@link #withCaller}.
+ * also repeat its session, and each single header and cookie that the controller's method takes as
+ * a parameter. If you learn the caller in another way, as from a filter or a map of all headers,
+ * call {@link #withCaller} in the controller or in an interceptor.
  *
  * <p>The methods find the request by their thread. In a later stage, use the result of {@link
  * #forRequest}. Functions and conditions run on the client's threads, and must not block.

@@ -25,6 +25,7 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.context.request.async.DeferredResultProcessingInterceptor;
 import org.springframework.web.context.request.async.WebAsyncUtils;
+import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.config.annotation.DelegatingWebMvcConfiguration;
 import org.springframework.web.servlet.support.RequestContextUtils;
 import org.springframework.web.util.UriUtils;
@@ -102,8 +103,16 @@ final class Requests {
       throw new IllegalStateException( // Spring would send each reply as JSON, with 200.
           "RaftHttp needs DelegatingWebMvcConfiguration instead of WebMvcConfigurationSupport");
     }
-    byte[] body = servlet.getHeader(ID) == null ? new byte[0] : body(servlet, context);
-    var request = new Current(servlet, body, BoundHeaders.of(servlet));
+    boolean hasId = servlet.getHeader(ID) != null;
+    if (hasId
+        && servlet.getAttribute(DispatcherServlet.WEB_APPLICATION_CONTEXT_ATTRIBUTE) == null) {
+      throw new IllegalStateException( // The id would lack its caller, and the route its body.
+          "A servlet filter cannot use RaftHttp for a request with the header "
+              + ID
+              + ". Call it in a controller or an interceptor, or use the RaftClient");
+    }
+    byte[] body = hasId ? body(servlet, context) : new byte[0];
+    var request = new Current(servlet, body, BoundHeaders.of(servlet, context));
     Principal caller = servlet.getUserPrincipal();
     if (caller != null && StringUtils.hasLength(caller.getName())) {
       request.withCaller(caller.getName());
@@ -163,7 +172,8 @@ final class Requests {
         return bodies.bounded(unread.length > 0 ? unread : fields);
       }
       boolean isSent = length > 0 || servlet.getHeader("Transfer-Encoding") != null;
-      ServletInputStream stream = servlet.getInputStream(); // For a function, this keeps the body.
+      servlet.setAttribute(KeptBody.WANTED, true); // The route may read the body later.
+      ServletInputStream stream = servlet.getInputStream();
       boolean wasRead = isSent && stream.isFinished();
       byte[] body =
           bodies.bounded(

@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationContext;
 
 @Tag("long")
 @RaftTest(
-    classes = Tally.class,
+    classes = {Tally.class, Callers.class},
     properties = {
       "server.address=127.0.0.1",
       "raft-actors.node.partitions=1",
@@ -138,6 +138,50 @@ class ControllersTest {
           .isEqualTo("200 {\"sum\":1}");
       assertThat(answer("/bound", one, ID, "1", header, prefix + "bob")).startsWith("422 ");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"inherited", "placeholder", "expression"})
+  void id_isNotShared_howeverAParameterNamesItsHeader(String route) {
+    String path = "/callers/" + route;
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThat(answer(path, add(route, 1), ID, "1", "X-User", "ann"))
+          .isEqualTo("200 {\"sum\":1}");
+      assertThat(answer(path, add(route, 1), ID, "1", "X-User", "bob")).startsWith("422 ");
+    }
+  }
+
+  @Test
+  void id_isNotShared_ifOnlyALaterValueOfAHeaderDiffers() {
+    String one = add("two values", 1);
+    assertThat(answer("/bound", one, ID, "1", "X-User", "staff", "X-User", "ann"))
+        .isEqualTo("200 {\"sum\":1}");
+    assertThat(answer("/bound", one, ID, "1", "X-User", "staff", "X-User", "bob"))
+        .startsWith("422 ");
+  }
+
+  @Test
+  void body_reachesTheController_afterAnInterceptorHasNamedTheCaller() {
+    String path = "/callers/interceptor";
+    String one = add("intercepted", 1);
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThat(answer(path, one, ID, "1", "X-User", "ann")).isEqualTo("200 {\"sum\":1}");
+      assertThat(answer(path, one, ID, "1", "X-User", "bob")).isEqualTo("200 {\"sum\":2}");
+    }
+    assertThat(answer(path, add("intercepted", 2), ID, "1", "X-User", "ann")).startsWith("422 ");
+  }
+
+  @Test
+  void body_staysInTheStream_afterTheControllerHasNamedTheCaller() {
+    assertThat(answer("/callers/stream", "abc", ID, "1", "X-User", "ann"))
+        .isEqualTo("200 {\"sum\":4}");
+    assertThat(answer("/callers/stream", "xyz", ID, "1", "X-User", "ann")).startsWith("422 ");
+  }
+
+  @Test
+  void filter_isToldWhereToNameTheCaller() {
+    assertThat(answer("/callers/filter", add("filtered", 1), ID, "1", "X-User", "ann"))
+        .contains("in a controller or an interceptor");
   }
 
   @Test
