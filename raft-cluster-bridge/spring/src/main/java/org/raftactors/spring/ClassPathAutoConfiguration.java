@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
@@ -30,6 +31,7 @@ final class ClassPathAutoConfiguration {
   /**
    * Spring MVC adds a converter for CBOR whose mapper lacks the application's settings, and so
    * shows hidden fields. This runs first, so that the application's configurers can add their own.
+   * A converter for JSON that Spring has found likewise follows the {@link JsonChoice}.
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(WebMvcConfigurer.class)
@@ -37,17 +39,25 @@ final class ClassPathAutoConfiguration {
   static final class WithoutCbor implements WebMvcConfigurer {
 
     private final ObjectProvider<HttpMessageConverter<?>> beans;
+    private final ConfigurableListableBeanFactory factory;
 
-    WithoutCbor(ObjectProvider<HttpMessageConverter<?>> beans) {
+    WithoutCbor(
+        ObjectProvider<HttpMessageConverter<?>> beans, ConfigurableListableBeanFactory factory) {
       this.beans = beans;
+      this.factory = factory;
     }
 
     @Override
     public void extendMessageConverters(List<HttpMessageConverter<?>> converters) {
-      converters.removeIf(
-          each ->
-              each.getClass().getSimpleName().equals("MappingJackson2CborHttpMessageConverter")
-                  && beans.stream().noneMatch(each::equals));
+      boolean areFromTheClassPath =
+          converters.removeIf(
+              each ->
+                  each.getClass().getSimpleName().equals("MappingJackson2CborHttpMessageConverter")
+                      && beans.stream().noneMatch(each::equals));
+      if (areFromTheClassPath) {
+        converters.replaceAll(
+            each -> (HttpMessageConverter<?>) JsonChoice.insteadOf(each, factory));
+      }
     }
   }
 

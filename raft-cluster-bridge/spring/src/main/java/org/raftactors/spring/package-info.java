@@ -13,11 +13,10 @@
  *   <li>With Spring Boot 4, Hibernate keeps Jackson 3 for JSON columns. It keeps Jackson 2 if you
  *       have {@code spring-boot-jackson2} or Jackson 2's YAML, or if an entity holds a type or an
  *       annotation of {@code com.fasterxml.jackson.databind}.
- *   <li>Spring prefers Jackson 2 to Gson and JSON-B, whose annotations it ignores. With Spring Boot
- *       3.5, the start is refused until you name your library in {@code
- *       spring.http.converters.preferred-json-mapper}. With any version, set the converters
- *       yourself if you use {@code @EnableWebMvc}, or make a {@code RestClient} or {@code
- *       RestTemplate}. These ignore that setting.
+ *   <li>Spring prefers Jackson 2 to Gson and JSON-B, whose annotations it ignores. Where it would
+ *       choose, the start is refused until you name your library in {@code
+ *       spring.http.converters.preferred-json-mapper}. Give a {@code RestClient} or {@code
+ *       RestTemplate} that you make yourself its converters.
  *   <li>Spring's HTTP clients can read CBOR. Only {@code RestTemplate} adds it to the header {@code
  *       Accept}, so set that header yourself if a server prefers CBOR.
  * </ul>
