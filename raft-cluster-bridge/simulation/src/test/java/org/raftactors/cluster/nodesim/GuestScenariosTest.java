@@ -224,6 +224,31 @@ class GuestScenariosTest {
     assertThat(exited).containsExactly(first);
   }
 
+  /** Remoting keeps its silent connections to a downed process, but a new connection passes. */
+  @Test
+  void sidesThatDownEachOtherAsAFirewallForgetsThem_becomeOneClusterAgain() {
+    Map<String, Object> settings = Map.of("raft-actors.node.partitions", 1, Network.TCP, true);
+    found(new Shape(3, 0, 1_000_000, settings));
+    startAll();
+    awaitOneCluster();
+    world.runFor(Duration.ofSeconds(10));
+    Machine third = site.machines().get(2);
+    List<Machine> exited = new ArrayList<>();
+    site.machines().forEach(machine -> machine.onExit(exit -> exited.add(machine)));
+
+    site.network().forget(Set.of("n3"), Set.of("n1", "n2", "n3"));
+    for (Machine other : site.machines().subList(0, 2)) {
+      down(third, other);
+      down(other, third);
+    }
+    world.runFor(Duration.ofSeconds(30));
+    assertThat(members(third)).isOne();
+    world.runFor(Duration.ofSeconds(110));
+
+    assertThat(exited).containsExactly(third);
+    awaitOneCluster();
+  }
+
   @Test
   void blockedLinkPort_hasAFindingAndAMetric_whileItLasts() {
     found(THREE);

@@ -359,6 +359,11 @@ public final class Network {
     if (usesTcp && port == Port.REMOTING && !(from.transmitsTo(to) && to.transmitsTo(from))) {
       return false;
     }
+    return accepts(from, to, port);
+  }
+
+  /** Tells whether a new connection would be accepted now, whatever has become of the old ones. */
+  boolean accepts(Endpoint from, Endpoint to, Port port) {
     return to.process().isRunning()
         && !isCut(from.machine(), to.machine(), port)
         && !isCut(to.machine(), from.machine(), port);

@@ -298,7 +298,7 @@ public final class SimulatedMembership implements Membership {
   public CompletableFuture<Boolean> isListening(Address address) {
     Endpoint other = endpoint.network().at(address);
     return CompletableFuture.completedFuture(
-        other != null && endpoint.network().answers(endpoint, other, Port.REMOTING));
+        other != null && endpoint.network().accepts(endpoint, other, Port.REMOTING));
   }
 
   private void tryToJoin() {
