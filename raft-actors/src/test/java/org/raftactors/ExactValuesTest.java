@@ -624,27 +624,27 @@ class ExactValuesTest {
   }
 
   /** Jackson makes no reader for a class with both factories. */
-  record OrderId(String text) {
-    public static OrderId valueOf(String text) {
-      return new OrderId(text);
+  record TwoFactories(String text) {
+    public static TwoFactories valueOf(String text) {
+      return new TwoFactories(text);
     }
 
-    public static OrderId fromString(String text) {
-      return new OrderId(text);
+    public static TwoFactories fromString(String text) {
+      return new TwoFactories(text);
     }
   }
 
   sealed interface Event {
     record Opened() implements Event {}
 
-    record Paid(OrderId order) implements Event {}
+    record Paid(TwoFactories order) implements Event {}
   }
 
   @Test
   void partThatJacksonCannotRead_isRefused_afterAValueWithoutItHasPassed() {
     record Account(List<Event> events) {}
     var opened = new Account(List.of(new Event.Opened()));
-    var paid = new Account(List.of(new Event.Paid(new OrderId("a"))));
+    var paid = new Account(List.of(new Event.Paid(new TwoFactories("a"))));
     assertThat(stored(opened)).isEqualTo(opened);
 
     assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codecOf(paid), paid))
@@ -653,7 +653,7 @@ class ExactValuesTest {
 
   @Test
   void recordThatIsWrittenAsAMap_isRefused_afterAValueWithoutItHasPassed() {
-    record Pair(String left, String right) implements Map.Entry<String, String> {
+    record MapEntry(String left, String right) implements Map.Entry<String, String> {
       @Override
       public String getKey() {
         return left;
@@ -669,8 +669,8 @@ class ExactValuesTest {
         throw new UnsupportedOperationException();
       }
     }
-    record Pairs(List<Pair> pairs) {}
-    var full = new Pairs(List.of(new Pair("a", "b")));
+    record Pairs(List<MapEntry> pairs) {}
+    var full = new Pairs(List.of(new MapEntry("a", "b")));
     assertThat(stored(new Pairs(List.of())).pairs()).isEmpty();
 
     assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codecOf(full), full))
