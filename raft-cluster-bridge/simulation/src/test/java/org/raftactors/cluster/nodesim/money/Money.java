@@ -212,6 +212,9 @@ public final class Money {
     if (!booking.sent().isEmpty()) {
       pair(order.account(), Order.parse(booking.sent()).account()).sent(booking);
     }
+    if (order.kind() == Order.Kind.SCHEDULE || order.call().isPresent()) {
+      pair(order.account(), order.account()).expect(order.call().orElse(order));
+    }
   }
 
   private List<Pair> misfitsOf(String account) {

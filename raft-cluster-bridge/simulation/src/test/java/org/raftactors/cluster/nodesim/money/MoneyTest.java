@@ -5,21 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
+import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.process.World;
 
-/** What the judge excuses in a cluster that forgets idle pairs. */
+/** What the judge excuses, and what it does not. */
 class MoneyTest {
 
   private static final String FROM = Bank.ACCOUNTS.get(0);
   private static final String TO = Bank.ACCOUNTS.get(1);
+  private static final Order SCHEDULE = new Order(TO, Order.Kind.SCHEDULE, "b1", 0, "r0");
+  private static final Order PAYMENT = new Order(TO, Order.Kind.PAY, "b2", 0, TO);
+
+  private record Entry(long index, long term, Instant timestamp, RandomGenerator random)
+      implements ApplyContext {}
 
   private final World world = new World(1);
   private final Money money = new Money(world, "b");
@@ -83,6 +92,33 @@ class MoneyTest {
                 new StalledPair(new PartitionId(1), FROM, TO, true, 0, 0, 0, it, Optional.empty()))
         .map(pair::numberOf)
         .containsExactly(1L, 4L, 5L);
+  }
+
+  @Test
+  void reminder_mayComeFirst_ifAPaymentToItsAccountWasSentAfterItsScheduling() {
+    book(SCHEDULE, PAYMENT, SCHEDULE.reminder(), PAYMENT.credit());
+
+    assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
+    assertThat(money.pair(TO, TO).missing()).isEmpty();
+  }
+
+  @Test
+  void reminder_isAViolation_ifItPassesAPaymentThatWasSentBeforeItsScheduling() {
+    book(PAYMENT, SCHEDULE, SCHEDULE.reminder());
+
+    assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is not among the due");
+  }
+
+  private void book(Order... orders) {
+    for (int i = 0; i < orders.length; i++) {
+      Order order = orders[i];
+      String sender = order.equals(SCHEDULE) || order.equals(PAYMENT) ? "" : TO;
+      String sent = order.equals(PAYMENT) ? order.credit().toString() : "";
+      money.booked(
+          "n1",
+          new Entry(i, 1, Instant.EPOCH, new Random(1)),
+          new Booking(i, order.toString(), sender, sent, 0, 0, "", ""));
+    }
   }
 
   private void deliverAMessage() {

@@ -53,6 +53,9 @@ public final class Pair {
 
   private final Map<String, Long> numbers = new HashMap<>();
 
+  /** For the id of each reminder or call, the number of the last message that was sent before. */
+  private final Map<String, Long> sentBeforeCause = new HashMap<>();
+
   /** Tells whether a first message can look as if the target had received and forgotten it. */
   private final boolean mayBeTooOld;
 
@@ -134,10 +137,20 @@ public final class Pair {
     owe(new Message(++sent, booking.millis(), Order.parse(booking.sent())));
   }
 
-  /** No judge sees when a reminder is sent, unless the first state has it as a message. */
+  /** Notes that the account has scheduled a reminder or made a call, whose command comes later. */
+  void expect(Order cause) {
+    sentBeforeCause.put(cause.id(), sent);
+  }
+
+  /**
+   * No judge sees when a reminder is sent, unless the first state has it as a message. It may have
+   * been sent at any time after its cause, and so before the account's later payments to itself.
+   */
   void reminded(Order reminder, long millis) {
-    if (due.isEmpty()) {
+    long earlier = sentBeforeCause.getOrDefault(reminder.id(), first.sent.number());
+    if (due.stream().allMatch(each -> each.number > earlier)) {
       owe(new Message(++sent, millis, reminder));
+      due.addFirst(due.removeLast());
     }
     arrived(reminder);
   }
