@@ -127,6 +127,8 @@ final class Backups {
       String backup, byte[] bytes, List<String> acknowledged, boolean mustBeEven) {
     boolean isEven;
     Map<String, String> values = new TreeMap<>();
+    // A backup that was given up has no layout, so its superseded snapshots are handed out too.
+    List<String> repeated = new ArrayList<>();
     Books books = new Books();
     try {
       Path file = new SimulatedDisk("archive", () -> 0).path("/backup");
@@ -134,7 +136,7 @@ final class Backups {
           Files.write(file, bytes),
           (header, state) -> {
             byte[] all = state.readAllBytes();
-            add(backup, Ledger.read(new ByteArrayInputStream(all)), values);
+            add(backup, Ledger.read(new ByteArrayInputStream(all)), values, repeated);
             books.add(all);
           });
       isEven = BackupFile.look(file).isEven();
@@ -146,6 +148,8 @@ final class Backups {
       calls.world.count("backup given up");
       return false;
     }
+    repeated.forEach(
+        key -> calls.world.fail("durability", backup + " has " + key + " in two partitions"));
     calls.world.count("backup finished");
     finishedBackups.add(new Backup(bytes, values, books, isEven));
     if ((isEven || mustBeEven) && !books.misfits().isEmpty()) {
@@ -164,12 +168,16 @@ final class Backups {
     return true;
   }
 
-  private void add(String backup, Map<String, String> partition, Map<String, String> values) {
+  private void add(
+      String backup,
+      Map<String, String> partition,
+      Map<String, String> values,
+      List<String> repeated) {
     partition.forEach(
         (key, value) -> {
           calls.chronicle.seen(backup, key, value);
           if (values.put(key, value) != null) {
-            calls.world.fail("durability", backup + " has " + key + " in two partitions");
+            repeated.add(key);
           }
         });
   }
