@@ -20,8 +20,10 @@ import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.operator.LeaderCall;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
@@ -42,7 +44,8 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * <p><b>After an outage.</b> One fault hits a cluster that has no other fault. Every node and every
  * client without a replica must then write and read every partition that it could use before. Only
  * a split brain resolver extends the time: if it has ended a node, the time counts from that node's
- * next start.
+ * next start. If it has downed nodes that have missed the news, and these are no majority, then
+ * they have nine times {@code split-grace} to end.
  *
  * <p><b>After a storm</b> with a fault of the network, the same limit applies to the demands of
  * {@link Progress}, also while cuts last and nodes stay down. The time counts from the end of the
@@ -58,6 +61,9 @@ public final class Healing {
 
   /** Starts of nodes extend the time only up to this, which is within the patience for progress. */
   private static final long LONGEST = Progress.PATIENCE.minusSeconds(1).toNanos();
+
+  /** A downed process that runs on is noticed after eight times {@code split-grace}. */
+  private static final Duration DOWNED_ENDS_WITHIN = Duration.ofSeconds(15).multipliedBy(9);
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
@@ -130,7 +136,9 @@ public final class Healing {
     String what = fault.name() + (lasts.toSeconds() < 60 ? "" : " of a minute or more");
     String after = fault.name() + " of " + lasts.toSeconds() + " s";
     long ended = world.now();
-    if (!await(what, () -> late.stream().noneMatch(Use::isNode), resolving)) {
+    BooleanSupplier isBack = () -> late.stream().noneMatch(Use::isNode);
+    if (!await(what, isBack, resolving)
+        && !(endAfterMissedVerdicts(late, resolving) && await(what, isBack, resolving))) {
       fail(late.stream().filter(Use::isNode).toList(), after);
       return;
     }
@@ -139,6 +147,26 @@ public final class Healing {
     if (!world.runUntil(late::isEmpty, Duration.ofNanos(Math.max(left, WITHIN)))) {
       fail(late, Network.SHARED_HEALS_WITHIN, after);
     }
+  }
+
+  /**
+   * Waits for the end of the late nodes, and tells whether it has come. It does so only if a
+   * resolver has downed each of them and they are no majority, as {@code split-grace} describes.
+   */
+  private boolean endAfterMissedVerdicts(List<Use> late, List<Machine> resolving) {
+    List<String> names = late.stream().filter(Use::isNode).map(Use::name).distinct().toList();
+    List<NodeProcess> downed =
+        resolving.stream()
+            .filter(each -> names.contains(each.name()) && each.isUp())
+            .map(Machine::process)
+            .filter(each -> SimulatedMembership.of(each.endpoint()).wasDownedByResolver())
+            .toList();
+    if (downed.size() < names.size() || 2 * downed.size() > resolving.size()) {
+      return false;
+    }
+    world.count("healing: a downed node has missed the news");
+    return world.runUntil(
+        () -> downed.stream().noneMatch(each -> each.process().isRunning()), DOWNED_ENDS_WITHIN);
   }
 
   private static boolean hasResolver(Machine machine) {
