@@ -150,7 +150,7 @@ public final class Progress {
     List<Machine> leapt =
         site.serving().stream()
             .filter(each -> each.clock().leaptAt() > began - LEAP_LASTS.toNanos())
-            .filter(each -> each.clock().millis() > believedMillis(each) + SMALL_LEAP_MILLIS)
+            .filter(Progress::ignoresALeap)
             .toList();
     if (leapt.isEmpty()) {
       return false;
@@ -167,6 +167,11 @@ public final class Progress {
             .filter(each -> believedMillis(each) <= earliest + SMALL_LEAP_MILLIS)
             .count();
     return 2 * notAhead < voters.size();
+  }
+
+  /** Tells whether a running node ignores a leap of its clock, or the time of a suspension. */
+  static boolean ignoresALeap(Machine machine) {
+    return machine.clock().millis() > believedMillis(machine) + SMALL_LEAP_MILLIS;
   }
 
   private static long believedMillis(Machine machine) {

@@ -29,7 +29,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  *
  * <p>This is judged at the leader of one random partition, for every caller with a sound network to
  * the leader, unless the caller or the leader has a slow connection. At least six of a caller's
- * eight writes, and of its eight reads of each level, must succeed within 900 ms.
+ * eight writes, and of its eight reads of each level, must succeed within 900 ms. Only the reads
+ * count while the partition rejects writes because of a leap of clocks.
  */
 public final class Promptness {
 
@@ -63,16 +64,32 @@ public final class Promptness {
     String key = keys.get(world.random("promptness " + round).nextInt(keys.size()));
     Optional<Calm> calm = calmOf(key).filter(each -> !each.callers().isEmpty());
     List<String> slow = List.of();
+    boolean awaitsALeap = false;
     for (int series = 0; series < 2 && calm.isPresent(); series++) {
+      awaitsALeap = awaitsALeap(calm.get().partition());
       slow = slowRequests(calm.get().callers(), key, clients.kinds());
       world.count(slow.isEmpty() ? "prompt series" : "slow series");
       if (slow.isEmpty() || !calm.equals(calmOf(key))) {
         return;
       }
     }
-    if (!slow.isEmpty()) {
+    if (awaitsALeap && slow.stream().allMatch(each -> each.contains(" writes through "))) {
+      world.count("excused: writes wait behind a write that needs the time");
+    } else if (!slow.isEmpty()) {
       world.fail("promptness", "too few prompt answers for " + key + ": " + slow);
     }
+  }
+
+  /**
+   * monitoring.md: while a leap would move the majority's time, a client's writes wait behind those
+   * that use the time. That is so if the voters that serve without a leap are no majority.
+   */
+  private boolean awaitsALeap(ClusterPartition partition) {
+    Majorities majorities = new Majorities(site, View.newest(site).orElse(View.NONE));
+    List<Machine> voters = majorities.voters(partition.id());
+    List<Machine> serving = voters.stream().filter(site.serving()::contains).toList();
+    long leapt = serving.stream().filter(Progress::ignoresALeap).count();
+    return leapt > 0 && 2 * (serving.size() - leapt) <= voters.size();
   }
 
   /** Makes a series of requests, and names the kinds and callers with too few prompt successes. */
