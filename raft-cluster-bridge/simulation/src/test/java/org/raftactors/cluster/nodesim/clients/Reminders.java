@@ -35,7 +35,7 @@ final class Reminders {
     this.random = calls.world.random("reminders in " + calls.chronicle.cluster());
   }
 
-  /** Keeps most orders. The pair of an account with itself carries only reminders. */
+  /** Keeps most orders. An order of an account to itself always becomes a reminder. */
   Order sometimesInsteadOf(Order order) {
     if (!order.other().equals(order.account()) && random.nextInt(10) > 0) {
       return order;

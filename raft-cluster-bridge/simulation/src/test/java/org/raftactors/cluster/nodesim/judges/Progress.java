@@ -144,7 +144,8 @@ public final class Progress {
 
   /**
    * monitoring.md: writes are rejected while a leap that has not lasted would move the time of a
-   * majority of the voters. Half of them move it only if another clock is already ahead of theirs.
+   * majority of the voters. A voter that is away confirms no time. So if the other clocks are no
+   * majority, a few move it, but only if another clock is already ahead of theirs.
    */
   private boolean awaitsALeap(Demand demand, long began) {
     List<Machine> leapt =
@@ -157,13 +158,16 @@ public final class Progress {
     }
     Set<String> voters = new Majorities(site, view).listedVoters(demand.partition().id());
     List<Machine> own = leapt.stream().filter(each -> voters.contains(each.nodeId())).toList();
-    if (own.isEmpty() || 2 * own.size() < voters.size()) {
+    List<Machine> steady =
+        site.serving().stream()
+            .filter(each -> voters.contains(each.nodeId()) && !own.contains(each))
+            .toList();
+    if (own.isEmpty() || 2 * steady.size() > voters.size()) {
       return false;
     }
     long earliest = own.stream().mapToLong(Progress::believedMillis).min().orElseThrow();
     long notAhead =
-        site.serving().stream()
-            .filter(each -> voters.contains(each.nodeId()) && !own.contains(each))
+        steady.stream()
             .filter(each -> believedMillis(each) <= earliest + SMALL_LEAP_MILLIS)
             .count();
     return 2 * notAhead < voters.size();

@@ -45,6 +45,7 @@ public final class MachineClock {
   public void standStill(boolean still) {
     rebase();
     aheadUntil = stopped ? world.now() : aheadUntil;
+    leaptAt = stopped && !still ? world.now() : leaptAt;
     stopped = still;
   }
 
@@ -61,7 +62,7 @@ public final class MachineClock {
     leaptAt = by.toSeconds() >= 5 ? world.now() : leaptAt;
   }
 
-  /** Returns the virtual time of the wall clock's last forward jump of at least 5 s. */
+  /** Returns the virtual time of the last resumption, or forward jump of at least 5 s. */
   public long leaptAt() {
     return leaptAt;
   }
