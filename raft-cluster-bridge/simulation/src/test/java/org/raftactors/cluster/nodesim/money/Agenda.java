@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**
@@ -82,6 +83,11 @@ public final class Agenda {
   /** Returns the reminders that have yet to arrive, and are due by some time. */
   public List<Item> dueBy(long millis) {
     return owed.values().stream().filter(each -> each.dueMillis <= millis).toList();
+  }
+
+  /** Returns the reminders that may be on their way at a log time. */
+  Stream<Order> perhapsSentBy(long millis) {
+    return allowed.values().stream().filter(each -> each.dueMillis <= millis).map(Item::reminder);
   }
 
   /** Judges a state in which no message waits. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.calls.Starts;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
@@ -363,6 +364,17 @@ public final class CallHistory {
   /** Returns the call that an order has made, if that order is committed. */
   public Optional<Call> of(Order order) {
     return Optional.ofNullable(calls.get(order.id()));
+  }
+
+  /** Returns the outcomes and the commands of deadlines that may be on their way at a log time. */
+  Stream<Order> perhapsSentBy(long millis) {
+    return calls.values().stream()
+        .filter(call -> call.end == null)
+        .flatMap(
+            call ->
+                call.deadline <= millis || mayEndEarly.contains(call.id)
+                    ? Stream.concat(call.answers.stream(), Stream.of(call.order.deadline()))
+                    : call.answers.stream());
   }
 
   /** Returns the calls that may still have their rows. */

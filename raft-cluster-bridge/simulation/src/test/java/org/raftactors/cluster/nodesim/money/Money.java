@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.raftactors.ApplyContext;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.internal.runtime.explain.Finding;
@@ -210,11 +212,18 @@ public final class Money {
       cents += order.cents();
     }
     if (!booking.sent().isEmpty()) {
-      pair(order.account(), Order.parse(booking.sent()).account()).sent(booking);
+      String to = Order.parse(booking.sent()).account();
+      pair(order.account(), to)
+          .sent(booking, to.equals(order.account()) ? perhapsSentBefore(booking) : Set.of());
     }
-    if (order.kind() == Order.Kind.SCHEDULE || order.call().isPresent()) {
-      pair(order.account(), order.account()).expect(order.call().orElse(order));
-    }
+  }
+
+  /** Returns the commands that an account may have sent to itself unseen before a booking. */
+  private Set<Order> perhapsSentBefore(Booking booking) {
+    return Stream.concat(
+            agenda.perhapsSentBy(booking.millis()), calls.perhapsSentBy(booking.millis()))
+        .filter(each -> each.account().equals(booking.account()))
+        .collect(Collectors.toSet());
   }
 
   private List<Pair> misfitsOf(String account) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.nodesim.calls.Provider;
 import org.raftactors.cluster.nodesim.process.World;
 
 /** What the judge excuses, and what it does not. */
@@ -26,6 +27,7 @@ class MoneyTest {
   private static final String TO = Bank.ACCOUNTS.get(1);
   private static final Order SCHEDULE = new Order(TO, Order.Kind.SCHEDULE, "b1", 0, "r0");
   private static final Order PAYMENT = new Order(TO, Order.Kind.PAY, "b2", 0, TO);
+  private static final Order CALL = new Order(TO, Order.Kind.CALL, "b3", 0, Provider.CHARGE);
 
   private record Entry(long index, long term, Instant timestamp, RandomGenerator random)
       implements ApplyContext {}
@@ -95,7 +97,7 @@ class MoneyTest {
   }
 
   @Test
-  void reminder_mayComeFirst_ifAPaymentToItsAccountWasSentAfterItsScheduling() {
+  void reminder_mayComeFirst_ifAPaymentToItsAccountWasSentOnceItWasDue() {
     book(SCHEDULE, PAYMENT, SCHEDULE.reminder(), PAYMENT.credit());
 
     assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
@@ -109,15 +111,43 @@ class MoneyTest {
     assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is not among the due");
   }
 
+  @Test
+  void reminder_isAViolation_ifItPassesAPaymentThatWasSentBeforeItWasDue() {
+    Order later = new Order(TO, Order.Kind.SCHEDULE, "b1", 2, "r0");
+
+    book(later, PAYMENT, later.reminder());
+
+    assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is not among the due");
+  }
+
+  @Test
+  void outcome_mayComeFirst_ifAPaymentToItsAccountWasSentAfterTheAnswer() {
+    book(CALL);
+    Order outcome = money.calls().answer(CALL).orElseThrow();
+    book(PAYMENT, outcome, PAYMENT.credit());
+
+    assertThatCode(this::awaitVerdict).doesNotThrowAnyException();
+    assertThat(money.pair(TO, TO).missing()).isEmpty();
+  }
+
+  @Test
+  void outcome_isAViolation_ifItPassesAPaymentThatWasSentBeforeTheAnswer() {
+    book(CALL, PAYMENT);
+    book(money.calls().answer(CALL).orElseThrow());
+
+    assertThatThrownBy(this::awaitVerdict).hasMessageContaining("is not among the due");
+  }
+
+  /** Books one order in each millisecond. */
   private void book(Order... orders) {
-    for (int i = 0; i < orders.length; i++) {
-      Order order = orders[i];
-      String sender = order.equals(SCHEDULE) || order.equals(PAYMENT) ? "" : TO;
+    for (Order order : orders) {
+      int i = money.booked();
+      String sender = order.comesByItself() || order.kind() == Order.Kind.CREDIT ? TO : "";
       String sent = order.equals(PAYMENT) ? order.credit().toString() : "";
       money.booked(
           "n1",
           new Entry(i, 1, Instant.EPOCH, new Random(1)),
-          new Booking(i, order.toString(), sender, sent, 0, 0, "", ""));
+          new Booking(i, order.toString(), sender, sent, i, 0, "", ""));
     }
   }
 

@@ -53,8 +53,8 @@ public final class Pair {
 
   private final Map<String, Long> numbers = new HashMap<>();
 
-  /** For the id of each reminder or call, the number of the last message that was sent before. */
-  private final Map<String, Long> sentBeforeCause = new HashMap<>();
+  /** For the number of a message, the reminders that may have been on their way before it. */
+  private final Map<Long, Set<Order>> mayComeFirst = new HashMap<>();
 
   /** Tells whether a first message can look as if the target had received and forgotten it. */
   private final boolean mayBeTooOld;
@@ -133,22 +133,19 @@ public final class Pair {
     }
   }
 
-  void sent(Booking booking) {
+  /** Notes a message, and the reminders that the account may have sent to the same target. */
+  void sent(Booking booking, Set<Order> perhapsSent) {
     owe(new Message(++sent, booking.millis(), Order.parse(booking.sent())));
-  }
-
-  /** Notes that the account has scheduled a reminder or made a call, whose command comes later. */
-  void expect(Order cause) {
-    sentBeforeCause.put(cause.id(), sent);
+    mayComeFirst.put(sent, perhapsSent);
   }
 
   /**
-   * No judge sees when a reminder is sent, unless the first state has it as a message. It may have
-   * been sent at any time after its cause, and so before the account's later payments to itself.
+   * No judge sees when a reminder is sent, unless the first state has it as a message. So it may
+   * come before the payments that its account has made to itself since it was due or answered.
    */
   void reminded(Order reminder, long millis) {
-    long earlier = sentBeforeCause.getOrDefault(reminder.id(), first.sent.number());
-    if (due.stream().allMatch(each -> each.number > earlier)) {
+    if (due.stream()
+        .allMatch(each -> mayComeFirst.getOrDefault(each.number, Set.of()).contains(reminder))) {
       owe(new Message(++sent, millis, reminder));
       due.addFirst(due.removeLast());
     }
