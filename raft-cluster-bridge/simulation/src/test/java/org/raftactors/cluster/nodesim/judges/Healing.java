@@ -22,6 +22,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.network.Endpoint.Quarantine;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.operator.LeaderCall;
@@ -44,8 +45,8 @@ import org.raftactors.cluster.nodesim.schedule.Storm;
  * <p><b>After an outage.</b> One fault hits a cluster that has no other fault. Every node and every
  * client without a replica must then write and read every partition that it could use before. Only
  * a split brain resolver extends the time: if it has ended a node, the time counts from that node's
- * next start. If it has downed nodes that have missed the news, and these are no majority, then
- * they have nine times {@code split-grace} to end.
+ * next start. If two sides have downed each other while they were still heard, the smaller side has
+ * nine times {@code split-grace} to end, from its verdict or from the later end of the fault.
  *
  * <p><b>After a storm</b> with a fault of the network, the same limit applies to the demands of
  * {@link Progress}, also while cuts last and nodes stay down. The time counts from the end of the
@@ -62,8 +63,10 @@ public final class Healing {
   /** Starts of nodes extend the time only up to this, which is within the patience for progress. */
   private static final long LONGEST = Progress.PATIENCE.minusSeconds(1).toNanos();
 
+  private static final long SPLIT_GRACE = Duration.ofSeconds(15).toNanos();
+
   /** A downed process that runs on is noticed after eight times {@code split-grace}. */
-  private static final Duration DOWNED_ENDS_WITHIN = Duration.ofSeconds(15).multipliedBy(9);
+  private static final long DOWNED_ENDS_WITHIN = 9 * SPLIT_GRACE;
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
@@ -138,7 +141,7 @@ public final class Healing {
     long ended = world.now();
     BooleanSupplier isBack = () -> late.stream().noneMatch(Use::isNode);
     if (!await(what, isBack, resolving)
-        && !(endAfterMissedVerdicts(late, resolving) && await(what, isBack, resolving))) {
+        && !(endAfterMissedVerdicts(late, resolving, ended) && await(what, isBack, resolving))) {
       fail(late.stream().filter(Use::isNode).toList(), after);
       return;
     }
@@ -151,22 +154,45 @@ public final class Healing {
 
   /**
    * Waits for the end of the late nodes, and tells whether it has come. It does so only if a
-   * resolver has downed each of them and they are no majority, as {@code split-grace} describes.
+   * resolver has downed each of them, they are no majority, and each waits for the end of the other
+   * side, as {@code split-grace} describes.
    */
-  private boolean endAfterMissedVerdicts(List<Use> late, List<Machine> resolving) {
+  private boolean endAfterMissedVerdicts(List<Use> late, List<Machine> resolving, long ended) {
     List<String> names = late.stream().filter(Use::isNode).map(Use::name).distinct().toList();
     List<NodeProcess> downed =
         resolving.stream()
             .filter(each -> names.contains(each.name()) && each.isUp())
             .map(Machine::process)
             .filter(each -> SimulatedMembership.of(each.endpoint()).wasDownedByResolver())
+            .filter(each -> expectsOthersToEnd(each, resolving))
             .toList();
     if (downed.size() < names.size() || 2 * downed.size() > resolving.size()) {
       return false;
     }
     world.count("healing: a downed node has missed the news");
+    long since =
+        downed.stream()
+            .flatMap(each -> quarantinesAt(each, resolving).stream())
+            .mapToLong(Quarantine::at)
+            .reduce(ended, Math::max);
     return world.runUntil(
-        () -> downed.stream().noneMatch(each -> each.process().isRunning()), DOWNED_ENDS_WITHIN);
+        () -> downed.stream().noneMatch(each -> each.process().isAlive()),
+        Duration.ofNanos(Math.max(0, since + DOWNED_ENDS_WITHIN - world.now())));
+  }
+
+  /** A node that has shut out a silent majority must exit after a single {@code split-grace}. */
+  private static boolean expectsOthersToEnd(NodeProcess node, List<Machine> resolving) {
+    List<Quarantine> all = quarantinesAt(node, resolving);
+    long silent = all.stream().filter(each -> each.silence() >= SPLIT_GRACE).count();
+    return silent < all.size() && 2 * silent <= resolving.size();
+  }
+
+  /** Returns a node's quarantines of the processes that still run. */
+  private static List<Quarantine> quarantinesAt(NodeProcess node, List<Machine> resolving) {
+    return resolving.stream()
+        .filter(Machine::isUp)
+        .flatMap(each -> node.endpoint().quarantineOf(each.process().endpoint()).stream())
+        .toList();
   }
 
   private static boolean hasResolver(Machine machine) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -54,6 +55,9 @@ public final class Endpoint implements Remoting {
       String manifest,
       byte[] bytes) {}
 
+  /** The virtual time of a quarantine, and the nanoseconds without a message before it. */
+  public record Quarantine(long at, long silence) {}
+
   private final Network network;
   private final World world;
   private final SimulatedProcess process;
@@ -72,6 +76,9 @@ public final class Endpoint implements Remoting {
 
   /** The quarantined processes, and whether each process is told of its quarantine. */
   private final Map<UniqueAddress, Boolean> quarantined = new HashMap<>();
+
+  private final Map<UniqueAddress, Long> heardAt = new HashMap<>();
+  private final Map<UniqueAddress, Quarantine> quarantines = new HashMap<>();
 
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
@@ -200,10 +207,16 @@ public final class Endpoint implements Remoting {
     boolean isCurrent = known.getOrDefault(address, other).equals(other);
     if (isCurrent && quarantined.putIfAbsent(other, !harmless) == null) {
       known.put(address, other);
+      long now = world.now();
+      quarantines.put(other, new Quarantine(now, now - heardAt.getOrDefault(other, begunAt)));
       if (!harmless) {
         system().eventStream().publish(new QuarantinedEvent(other));
       }
     }
+  }
+
+  public Optional<Quarantine> quarantineOf(Endpoint other) {
+    return Optional.ofNullable(quarantines.get(other.self));
   }
 
   public boolean hasQuarantined(Endpoint other) {
@@ -313,6 +326,7 @@ public final class Endpoint implements Remoting {
 
   private void hear(Endpoint from) {
     known.put(from.address(), from.self);
+    heardAt.put(from.self, world.now());
   }
 
   private void deliver(Envelope envelope) {
