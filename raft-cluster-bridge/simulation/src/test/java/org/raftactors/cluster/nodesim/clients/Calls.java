@@ -1,7 +1,9 @@
 package org.raftactors.cluster.nodesim.clients;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +13,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
@@ -35,6 +39,10 @@ final class Calls {
   final RandomGenerator random;
   final Remotes remotes;
   final StaleReads staleReads;
+
+  /** The virtual time of each process's last rejection as {@code clock-leapt}, by its name. */
+  final Map<String, Long> rejectedForALeapAt = new HashMap<>();
+
   private final Supplier<List<Machine>> nodes;
   private int entries;
 
@@ -106,6 +114,9 @@ final class Calls {
               Throwable cause = causeOf(failure);
               if (cause != null) {
                 world.fail("answers", what + " through " + at.process() + " failed with " + cause);
+              }
+              if (result instanceof Rejection no && no.cause().equals(RejectCause.CLOCK_LEAPT)) {
+                rejectedForALeapAt.put(at.process().name(), world.now());
               }
               Object answer = cause == null ? result : cause;
               String outcome = answer == null ? "not sent" : answer.getClass().getSimpleName();

@@ -319,6 +319,11 @@ public final class Clients {
                     : CompletableFuture.completedFuture(false));
   }
 
+  /** Tells whether a caller has had a rejection as {@code clock-leapt} since a virtual time. */
+  public boolean wasRejectedForALeap(Caller at, long since) {
+    return calls.rejectedForALeapAt.getOrDefault(at.process().name(), Long.MIN_VALUE) >= since;
+  }
+
   /** Makes a plain write, and tells whether it was acknowledged. */
   public CompletableFuture<Boolean> write(Caller at, String key) {
     String entry = calls.newEntry();

@@ -29,8 +29,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  *
  * <p>This is judged at the leader of one random partition, for every caller with a sound network to
  * the leader, unless the caller or the leader has a slow connection. At least six of a caller's
- * eight writes, and of its eight reads of each level, must succeed within 900 ms. Only the reads
- * count while the partition rejects writes because of a leap of clocks.
+ * eight writes, and of its eight reads of each level, must succeed within 900 ms. Only its reads
+ * count while its own requests are rejected because of a leap of clocks.
  */
 public final class Promptness {
 
@@ -65,6 +65,7 @@ public final class Promptness {
     Optional<Calm> calm = calmOf(key).filter(each -> !each.callers().isEmpty());
     List<String> slow = List.of();
     boolean awaitsALeap = false;
+    long began = world.now();
     for (int series = 0; series < 2 && calm.isPresent(); series++) {
       awaitsALeap = awaitsALeap(calm.get().partition());
       slow = slowRequests(calm.get().callers(), key, clients.kinds());
@@ -73,11 +74,18 @@ public final class Promptness {
         return;
       }
     }
-    if (awaitsALeap && slow.stream().allMatch(each -> each.contains(" writes through "))) {
+    if (awaitsALeap && slow.stream().allMatch(each -> isHeldUp(each, calm.get(), began))) {
       world.count("excused: writes wait behind a write that needs the time");
     } else if (!slow.isEmpty()) {
       world.fail("promptness", "too few prompt answers for " + key + ": " + slow);
     }
+  }
+
+  /** Tells whether the slow requests are the writes of a caller that was rejected for a leap. */
+  private boolean isHeldUp(String slow, Calm calm, long since) {
+    return calm.callers().stream()
+        .filter(at -> slow.endsWith(" writes through " + at.process()))
+        .anyMatch(at -> clients.wasRejectedForALeap(at, since));
   }
 
   /**
