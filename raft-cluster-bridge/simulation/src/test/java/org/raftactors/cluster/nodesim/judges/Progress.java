@@ -144,8 +144,8 @@ public final class Progress {
 
   /**
    * monitoring.md: writes are rejected while a leap that has not lasted would move the time of a
-   * majority of the voters. A voter that is away confirms no time. So if the other clocks are no
-   * majority, a few move it, but only if another clock is already ahead of theirs.
+   * majority of the voters. That is not so if a majority serves without a leap, or if half of the
+   * voters serve without being ahead of the leapt ones. The clock of an absent voter may be ahead.
    */
   private boolean awaitsALeap(Demand demand, long began) {
     List<Machine> leapt =
