@@ -35,16 +35,19 @@ final class BoundHeaders {
     Object handler = servlet.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE);
     if (handler instanceof HandlerMethod method) {
       for (MethodParameter parameter : method.getMethodParameters()) {
-        if (parameter.getParameterAnnotation(RequestHeader.class) instanceof RequestHeader header) {
+        RequestHeader header = parameter.getParameterAnnotation(RequestHeader.class);
+        CookieValue cookie = parameter.getParameterAnnotation(CookieValue.class);
+        if (header != null) {
           String name = name(header.name(), parameter, context);
           List<String> values = Collections.list(servlet.getHeaders(name));
           if (!values.isEmpty()) {
             bound.put(name, String.join(",", values));
           }
-        } else if (parameter.getParameterAnnotation(CookieValue.class) instanceof CookieValue value
-            && WebUtils.getCookie(servlet, name(value.name(), parameter, context))
-                instanceof Cookie sent) {
-          bound.put("cookie " + sent.getName(), sent.getValue());
+        } else if (cookie != null) {
+          Cookie sent = WebUtils.getCookie(servlet, name(cookie.name(), parameter, context));
+          if (sent != null) {
+            bound.put("cookie " + sent.getName(), sent.getValue());
+          }
         }
       }
     }

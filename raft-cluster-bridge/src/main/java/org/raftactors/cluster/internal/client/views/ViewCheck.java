@@ -134,6 +134,7 @@ final class ViewCheck {
     return step.copy();
   }
 
+  @SuppressWarnings("ReferenceEquality") // A new difference can be at the same place.
   private boolean isDue(Status status) {
     long pause = views.process.nanoTime() - endedAt;
     if (!status.lease().holder().equals(clearedHolder)) {
@@ -170,6 +171,7 @@ final class ViewCheck {
   }
 
   /** Looks whether a difference has gone, and then goes on with the pass that may end it. */
+  @SuppressWarnings("ReferenceEquality") // A new difference can be at the same place.
   private void compareAgain(Status status, byte[] difference) {
     if (difference != goneDifference) {
       if (compare(status, difference) == null) {

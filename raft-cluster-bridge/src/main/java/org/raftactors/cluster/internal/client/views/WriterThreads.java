@@ -35,6 +35,7 @@ final class WriterThreads implements Executor {
     var unused = process.startThread("raft-view-writer", () -> work(task));
   }
 
+  @SuppressWarnings("UndefinedEquals") // Futures equal only themselves.
   private void work(Runnable first) {
     for (Runnable task = first; !END.equals(task); ) {
       task.run();
