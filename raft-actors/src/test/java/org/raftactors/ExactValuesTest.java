@@ -648,7 +648,7 @@ class ExactValuesTest {
     assertThat(stored(opened)).isEqualTo(opened);
 
     assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codecOf(paid), paid))
-        .hasMessageContainingAll("cannot read back", "$OrderId");
+        .hasMessageContainingAll("cannot read back", "$TwoFactories");
   }
 
   @Test
