@@ -214,7 +214,7 @@ class HinderedMembersTest {
               Set.of(fifth.nodeId()),
               Set.of(Network.Port.values()),
               0,
-              Duration.ofMillis(400).toNanos());
+              Duration.ofMillis(800).toNanos());
       cluster.site.network().add(delay);
       await(cluster, () -> isToVoteInTheSystemPartition(cluster, fifth));
       fault.accept(fifth);
