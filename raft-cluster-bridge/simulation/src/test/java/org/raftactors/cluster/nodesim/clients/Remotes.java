@@ -167,12 +167,23 @@ public final class Remotes {
   }
 
   private void countEnd(RemoteProcess at) {
-    if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster) {
+    if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster reason) {
+      if (reason.toString().contains("quarantine") && wasQuarantinedByMostNodes(at)) {
+        say("ends in a quarantine", at);
+        return;
+      }
       say("meets another cluster", at);
       if (site.part(Clusters.class).count() == 1) {
         world.fail("exits", at.process() + " has met another cluster, although there is none");
       }
     }
+  }
+
+  /** limits.md: a client also ends if most nodes have quarantined it. */
+  private boolean wasQuarantinedByMostNodes(RemoteProcess at) {
+    List<Machine> all = site.machines().stream().filter(each -> !each.isRetired()).toList();
+    return all.stream().map(Machine::name).filter(at.endpoint()::wasShutOutBy).count()
+        > all.size() / 2;
   }
 
   /** The settings of a machine may already have the address of its next start. */

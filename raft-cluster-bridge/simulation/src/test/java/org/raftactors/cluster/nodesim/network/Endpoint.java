@@ -5,11 +5,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -79,6 +81,9 @@ public final class Endpoint implements Remoting {
 
   private final Map<UniqueAddress, Long> heardAt = new HashMap<>();
   private final Map<UniqueAddress, Quarantine> quarantines = new HashMap<>();
+
+  /** The machines on which a process has quarantined this one, other than for an orderly leave. */
+  private final Set<String> shutOutBy = new HashSet<>();
 
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
@@ -211,12 +216,21 @@ public final class Endpoint implements Remoting {
       quarantines.put(other, new Quarantine(now, now - heardAt.getOrDefault(other, begunAt)));
       if (!harmless) {
         system().eventStream().publish(new QuarantinedEvent(other));
+        Endpoint target = network.at(address);
+        if (target != null && target.self.equals(other)) {
+          target.shutOutBy.add(machine);
+        }
       }
     }
   }
 
   public Optional<Quarantine> quarantineOf(Endpoint other) {
     return Optional.ofNullable(quarantines.get(other.self));
+  }
+
+  /** Tells whether a process of a machine has quarantined this one. It may have ended since. */
+  public boolean wasShutOutBy(String otherMachine) {
+    return shutOutBy.contains(otherMachine);
   }
 
   public boolean hasQuarantined(Endpoint other) {
