@@ -167,11 +167,9 @@ public final class Remotes {
   }
 
   private void countEnd(RemoteProcess at) {
-    if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster reason) {
-      if (reason.toString().contains("quarantine") && wasQuarantinedByMostNodes(at)) {
-        say("ends in a quarantine", at);
-        return;
-      }
+    if (endsInAQuarantine(at)) {
+      say("ends in a quarantine", at);
+    } else if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster) {
       say("meets another cluster", at);
       if (site.part(Clusters.class).count() == 1) {
         world.fail("exits", at.process() + " has met another cluster, although there is none");
@@ -180,10 +178,12 @@ public final class Remotes {
   }
 
   /** limits.md: a client also ends if most nodes have quarantined it. */
-  private boolean wasQuarantinedByMostNodes(RemoteProcess at) {
+  private boolean endsInAQuarantine(RemoteProcess at) {
     List<Machine> all = site.machines().stream().filter(each -> !each.isRetired()).toList();
-    return all.stream().map(Machine::name).filter(at.endpoint()::wasShutOutBy).count()
-        > all.size() / 2;
+    return at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster reason
+        && reason.toString().contains("quarantine")
+        && all.stream().map(Machine::name).filter(at.endpoint()::wasShutOutBy).count()
+            > all.size() / 2;
   }
 
   /** The settings of a machine may already have the address of its next start. */
@@ -232,15 +232,19 @@ public final class Remotes {
   }
 
   private void demand(
-      Caller at, String key, BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
+      RemoteProcess at,
+      String key,
+      BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
     long end = world.now() + Progress.PATIENCE.toNanos();
-    while (world.now() < end) {
+    while (world.now() < end && !endsInAQuarantine(at)) {
       CompletableFuture<Boolean> done = writeAndRead.apply(at, key);
       if (world.runUntil(done::isDone, Progress.PATIENCE) && done.join()) {
         return;
       }
       world.runFor(Duration.ofMillis(500));
     }
-    world.fail("progress", "no write and read of " + key + " through " + at.process());
+    if (!endsInAQuarantine(at)) {
+      world.fail("progress", "no write and read of " + key + " through " + at.process());
+    }
   }
 }
