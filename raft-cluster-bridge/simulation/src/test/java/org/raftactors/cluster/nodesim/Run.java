@@ -175,7 +175,7 @@ final class Run {
             if (HeavySchedules.has(schedule)) {
               HeavyRun.perform(world, schedule, Shippers::new);
             } else {
-              new Run(world, schedule).perform(usesWholeApi);
+              new Run(world, schedule).performWhileWritable(usesWholeApi);
             }
           });
     }
@@ -193,6 +193,18 @@ final class Run {
     world.counters().put("tasks", world.tasks());
     world.counters().put("virtual seconds", world.now() / 1_000_000_000);
     return new Outcome(violation, world.trace(), world.counters());
+  }
+
+  /** The remaining judges need writes, so only the history is checked after such an end. */
+  private void performWhileWritable(boolean usesWholeApi) {
+    try {
+      perform(usesWholeApi);
+    } catch (Progress.NeedsARestore e) {
+      world.count("excused: no majority agrees on the writes");
+      world.trace().add("progress", "no majority agrees on the writes, so the run ends");
+      clusters.checkLinearizability();
+      world.runFor(Duration.ZERO);
+    }
   }
 
   private void perform(boolean usesWholeApi) {

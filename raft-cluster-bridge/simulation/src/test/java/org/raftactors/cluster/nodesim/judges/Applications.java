@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -183,6 +184,38 @@ public final class Applications {
             .distinct()
             .count()
         == 2;
+  }
+
+  /**
+   * Tells whether no majority of a partition's voters has the same rows for some key. A voter gets
+   * a third state if it restores a snapshot of the changed replica and applies the rest correctly.
+   */
+  boolean noMajorityAgrees(PartitionId id) {
+    if (!stillDiffer(id)) {
+      return false;
+    }
+    Set<String> voters = new Majorities(site, View.newest(site).orElse(View.NONE)).listedVoters(id);
+    List<Map<String, Long>> gaps =
+        site.serving().stream()
+            .filter(each -> voters.contains(each.nodeId()))
+            .map(each -> gapsIn(id, each))
+            .toList();
+    return gaps.size() == voters.size()
+        && gaps.stream()
+            .flatMap(each -> each.keySet().stream())
+            .map(key -> gaps.stream().map(each -> each.getOrDefault(key, 0L)).toList())
+            .anyMatch(
+                all ->
+                    all.stream()
+                        .allMatch(gap -> 2 * Collections.frequency(all, gap) <= all.size()));
+  }
+
+  private static Map<String, Long> gapsIn(PartitionId id, Machine machine) {
+    return machine.application().symptoms().keySet().stream()
+        .filter(replica -> replica.partition().equals(id) && mapped(replica, machine) != null)
+        .findFirst()
+        .map(machine.application()::gapsOf)
+        .orElse(Map.of());
   }
 
   private void crashed(Machine machine, @Nullable Throwable cause) {

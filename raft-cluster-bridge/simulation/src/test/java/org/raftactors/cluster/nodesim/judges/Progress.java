@@ -39,6 +39,11 @@ public final class Progress {
   /** The time in which the nodes must have noticed that a network is slow. */
   private static final Duration UNTIL_NOTICED = Duration.ofSeconds(20);
 
+  /** Ends a run in which a partition rightly rejects writes until a backup is restored. */
+  public static final class NeedsARestore extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
   private record Demand(
       String key, Machine machine, ClusterPartition partition, List<Machine> voters, long madeAt) {
     @Override
@@ -136,10 +141,21 @@ public final class Progress {
       Majorities majorities = new Majorities(site, view);
       open.removeAll(
           List.copyOf(open).stream().filter(each -> isExcused(each, majorities)).toList());
-      if (!open.isEmpty()) {
+      if (!open.isEmpty() && open.stream().allMatch(this::needsARestore)) {
+        throw new NeedsARestore();
+      } else if (!open.isEmpty()) {
         Standstill.fail(site, "progress", "no " + what + " of " + open + " within " + PATIENCE);
       }
     }
+  }
+
+  /** without-recording.md: if no majority agrees on the writes, the partition stops writing. */
+  private boolean needsARestore(Demand demand) {
+    Applications applications = site.part(Applications.class);
+    return applications != null
+        && view.ownerOf(demand.key())
+            .filter(it -> applications.noMajorityAgrees(it.id()))
+            .isPresent();
   }
 
   /**

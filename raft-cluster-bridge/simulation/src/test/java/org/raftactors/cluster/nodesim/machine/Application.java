@@ -79,6 +79,7 @@ public final class Application {
 
   private final Machine machine;
   private final Map<ReplicaSpec, Symptom> symptoms = new LinkedHashMap<>();
+  private final Map<ReplicaSpec, Map<String, Long>> gaps = new HashMap<>();
   private final Map<String, Long> appliedAt = new HashMap<>();
   private final List<CompletableFuture<Void>> hanging = new ArrayList<>();
   private @Nullable Defect defect;
@@ -189,9 +190,17 @@ public final class Application {
   }
 
   /** Notes that a replica, or else a temporary state machine, has rows of a changed apply. */
-  public void usesWrongRows(@Nullable ReplicaSpec replica) {
+  public void usesWrongRows(@Nullable ReplicaSpec replica, String key, long gap) {
+    if (replica != null) {
+      gaps.computeIfAbsent(replica, any -> new HashMap<>()).put(key, gap);
+    }
     wrongAt = machine.world().now();
     note(replica, Symptom.DIFFERS);
+  }
+
+  /** Returns, for each key with wrong rows, how many row numbers a replica has skipped. */
+  public Map<String, Long> gapsOf(ReplicaSpec replica) {
+    return gaps.getOrDefault(replica, Map.of());
   }
 
   private void note(@Nullable ReplicaSpec replica, Symptom symptom) {
@@ -208,6 +217,7 @@ public final class Application {
       return factory;
     }
     process.process().onEnd(symptoms::clear);
+    process.process().onEnd(gaps::clear);
     process.process().onEnd(hanging::clear);
     process.process().onEnd(() -> isExiting = false);
     return new Calls(factory, named, process, null).as(StateMachineFactory.class);
@@ -243,6 +253,7 @@ public final class Application {
               : replica;
       if (call.equals("create") || call.equals("restore")) {
         symptoms.remove(of);
+        gaps.remove(of);
       }
       strike(call, of);
       spend(call);

@@ -28,13 +28,14 @@ record ChangedLedger(
   @Override
   public String apply(ApplyContext context, String command, DiskState state) {
     String value = real.apply(context, command, state);
-    Rows rows = state.of(command.substring(0, command.indexOf(' ')));
+    String key = command.substring(0, command.indexOf(' '));
+    Rows rows = state.of(key);
     if (application.isChanged()) {
       Row last = lastOf(rows);
       rows.delete(last.name());
       rows.put(String.valueOf(number(last) + 1), PlainCodecs.TEXT, last.value(PlainCodecs.TEXT));
     }
-    check(rows, value);
+    check(key, rows, value);
     return value;
   }
 
@@ -43,17 +44,21 @@ record ChangedLedger(
   public String query(String query, DiskState state) {
     String answer = real.query(query, state);
     if (query.equals(Ledger.ALL)) {
-      answer.lines().map(line -> line.split("=", 2)).forEach(is -> check(state.of(is[0]), is[1]));
+      answer
+          .lines()
+          .map(line -> line.split("=", 2))
+          .forEach(is -> check(is[0], state.of(is[0]), is[1]));
     } else {
-      check(state.of(query), answer);
+      check(query, state.of(query), answer);
     }
     return answer;
   }
 
-  private void check(Rows rows, String value) {
+  private void check(String key, Rows rows, String value) {
     long entries = value.chars().filter(each -> each == ' ').count();
-    if (entries > 0 && number(lastOf(rows)) != DiskLedger.FIRST_ROW + entries - 1) {
-      application.usesWrongRows(replica);
+    long gap = entries == 0 ? 0 : number(lastOf(rows)) - (DiskLedger.FIRST_ROW + entries - 1);
+    if (gap != 0) {
+      application.usesWrongRows(replica, key, gap);
     }
   }
 
