@@ -266,7 +266,10 @@ class PeakOfTransfersTest {
       List<String> others = bank.keys("k", false);
       Duration time = Duration.ofSeconds(18);
       bank.load(96, time, Duration.ofMillis(30), transfers(others, bank.keys("slow", true)));
-      bank.nodes.pass(12);
+      bank.nodes.pass(3);
+      // A target whose first delivery takes a second counts as down, and limits nobody meanwhile.
+      int whileDown = millis < 500 ? 0 : bank.promised.size() - bank.arrived.size();
+      bank.nodes.pass(9);
 
       bank.isJudged = command -> !command.contains("slow");
       bank.failures.clear();
@@ -276,7 +279,9 @@ class PeakOfTransfersTest {
 
       assertThat(Duration.ofNanos(bank.longestAnswer)).isLessThan(Duration.ofMillis(200));
       assertThat(bank.failures).isEmpty();
-      assertThat(bank.promised.size() - bank.arrived.size()).as("the backlog").isLessThan(300);
+      assertThat(bank.promised.size() - bank.arrived.size())
+          .as("the backlog")
+          .isLessThan(whileDown + 50);
     }
   }
 }

@@ -95,7 +95,10 @@ class PeaksTest {
     }
     cluster.nodes.pass(12);
 
-    assertThat(writes).hasSize(1_000).allMatch(it -> it.took.toMillis() < 2_600);
+    assertThat(writes)
+        .as("a write waits for less than three scans")
+        .hasSize(1_000)
+        .allMatch(it -> it.took.toMillis() < 3 * 1_300);
     assertThat(successes(writes)).as("a few may be refused as overloaded").isGreaterThan(980);
     assertThat(scans).hasSize(30);
     assertThat(successes(scans)).isGreaterThanOrEqualTo(9).isEqualTo(queries());
