@@ -79,7 +79,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftRemote implements Extension {
 
-  /** Reason of a shutdown: another cluster has taken the place of this process's cluster. */
+  /**
+   * Reason of a shutdown: another cluster has taken the place of this process's cluster, or a
+   * quarantine separates this process from most nodes.
+   */
   public static final class OtherCluster implements CoordinatedShutdown.Reason {
     private final String text;
 
