@@ -29,6 +29,9 @@ public final class LocalSnapshotStore implements SnapshotStore {
   /** The default of {@code raft-actors.partition.snapshot-store}. */
   public static final class Factory implements SnapshotStoreFactory {
 
+    /** Makes the factory. The library calls this, because the setting names the class. */
+    public Factory() {}
+
     @Override
     public SnapshotStore open(ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec)
         throws IOException {
