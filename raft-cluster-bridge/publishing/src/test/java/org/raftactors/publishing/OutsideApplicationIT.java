@@ -205,7 +205,12 @@ class OutsideApplicationIT {
     Files.move(application.resolve("src"), application.resolve("example-src"));
     Files.move(application.resolve("target"), application.resolve("example-target"));
     copyFolder(PROJECT.resolve("raft-cluster-bridge/spring"), "src/test");
-    assertThat(maven("test", options)).containsPattern("Tests run: [1-9].* Skipped: 0");
+    Path pom = application.resolve("pom.xml");
+    Files.writeString(
+        pom,
+        Files.readString(pom).replaceFirst("(.*)starter-actuator(.*\n)", "$0$1starter-security$2"));
+    assertThat(maven("test", options, "-Dmaven.compiler.release=25"))
+        .containsPattern("Tests run: [1-9].* Skipped: 0");
   }
 
   @Test
