@@ -53,7 +53,7 @@ class SmallHeapIT {
   private static String[] settings() {
     List<String> settings = new ArrayList<>();
     long bytes = Math.max(2 << 20, (16L << 20) * HEAP / FULL_HEAP);
-    for (String key : List.of("tail", "max-apply-backlog", "max-uncommitted", "snapshot-every")) {
+    for (String key : List.of("tail", "max-apply-backlog", "max-uncommitted", "log-state-every")) {
       settings.add("raft-actors.partition." + key + "-bytes=" + bytes + "B");
     }
     settings.add("raft-actors.partition.snapshot-growth=0");
