@@ -52,6 +52,8 @@ data:
           "app-1@app-1."${POD_DOMAIN}":2551"
           "app-2@app-2."${POD_DOMAIN}":2551"
         ]
+        # The image's own value must not let a pod with an empty volume begin a cluster.
+        bootstrap = off
         bootstrap = ${?RAFT_BOOTSTRAP}
       }
       replication-link.port = 2552

@@ -70,7 +70,7 @@ class ManifestsTest {
     assertThat(config.getBoolean("pekko.remote.deployment.enable-allow-list")).isTrue();
     assertThat(config.getString("raft-actors.persistence.rocksdb.store.directory"))
         .isEqualTo(pod.mounted(Namespace.VOLUME));
-    assertThat(config.hasPath("raft-actors.node.bootstrap")).isFalse();
+    assertThat(config.getString("raft-actors.node.bootstrap")).isEqualTo("off");
     for (String section : List.of("log-archive", "periodic-backups")) {
       assertThatThrownBy(() -> config.getConfig("raft-actors." + section).resolve())
           .hasMessageContaining(Manifests.NO_PLACE);
