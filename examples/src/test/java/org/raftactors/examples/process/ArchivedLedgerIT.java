@@ -111,6 +111,8 @@ class ArchivedLedgerIT {
       checkTheSum();
       checkPayments(Instant.parse(find("backup of the restore point (\\S+)", written)), killed);
       assertThat(ask("open/a0")).as("the result for a retry").isEqualTo(OPENING);
+      assertThat(count("(?!" + old + ").*\\.[fc]p")).as("the files of a held cluster").isZero();
+      ask("resume");
       awaiting("the archive of the restored cluster")
           .until(() -> count("(?!" + old + ").*\\.[fc]p") > 0);
       assertThat(onArchive(tool, 2, "check")).contains("name one with --cluster", old);

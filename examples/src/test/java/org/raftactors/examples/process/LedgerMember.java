@@ -17,6 +17,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
@@ -27,8 +28,9 @@ import org.raftactors.state.internal.store.UnrecordedRows;
 
 /**
  * A process that offers the manual's {@link Ledger} as {@code /open/ACCOUNT}, {@code /pay/FROM/TO}
- * and {@code /balance/ACCOUNT}. Each answer is a balance. A payment moves one cent. Its log holds
- * bare commands, as that of a service of an earlier release may.
+ * and {@code /balance/ACCOUNT}. Each answer is a balance. A payment moves one cent, and {@code
+ * /resume} ends the hold after a restore. Its log holds bare commands, as that of a service of an
+ * earlier release may.
  */
 public final class LedgerMember {
 
@@ -51,11 +53,12 @@ public final class LedgerMember {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])),
             0);
     server.setExecutor(Executors.newCachedThreadPool());
-    server.createContext("/", exchange -> serve(client, exchange));
+    server.createContext("/", exchange -> serve(node, client, exchange));
     server.start();
   }
 
-  private static void serve(RaftClient<Order, String, Long> client, HttpExchange exchange)
+  private static void serve(
+      RaftNode node, RaftClient<Order, String, Long> client, HttpExchange exchange)
       throws IOException {
     String[] path = exchange.getRequestURI().getPath().split("/", -1);
     CompletionStage<Long> balance =
@@ -69,6 +72,10 @@ public final class LedgerMember {
               client
                   .propose(new Order(path[2], 1, Optional.of(path[3])))
                   .thenApply(ProposalResult::resultOrThrow);
+          case "resume" ->
+              node.cluster()
+                  .resume()
+                  .thenApply(it -> it instanceof ClusterChange.Accepted ? 0L : -1L);
           default ->
               client.read(path[2], ReadLevel.LINEARIZABLE).thenApply(ReadResult::resultOrThrow);
         };

@@ -132,7 +132,10 @@ class SystemdIT {
       String ready = "https://" + address(machine) + ":8558/health/ready";
       Shell.await(
           () -> assertThat(shell.curl("--write-out", "%{http_code}", ready)).endsWith("200"));
-      edit(machine, "/etc/wallet/node.conf", text -> text.replace("bootstrap = on", ""));
+      edit(
+          machine,
+          "/etc/wallet/node.conf",
+          text -> text.replace("bootstrap = on", "# bootstrap = on"));
     }
   }
 
