@@ -76,6 +76,9 @@ public final class Endpoint implements Remoting {
   /** The process that was last heard at each address. */
   private final Map<Address, UniqueAddress> known = new HashMap<>();
 
+  /** The processes with which Pekko Cluster has exchanged messages, which its model omits. */
+  private final Set<UniqueAddress> met = new HashSet<>();
+
   /** The quarantined processes, and whether each process is told of its quarantine. */
   private final Map<UniqueAddress, Boolean> quarantined = new HashMap<>();
 
@@ -221,6 +224,20 @@ public final class Endpoint implements Remoting {
           target.shutOutBy.add(machine);
         }
       }
+    }
+  }
+
+  /** Notes that Pekko Cluster has had an answer from another process. */
+  void meet(Endpoint other) {
+    met.add(other.self);
+    other.met.add(self);
+  }
+
+  /** Artery ignores the quarantine of a process with which it has never completed a handshake. */
+  void quarantineIfMet(Address address, long uid, boolean harmless) {
+    UniqueAddress other = new UniqueAddress(address, uid);
+    if (met.contains(other) || heardAt.containsKey(other)) {
+      quarantine(address, uid, harmless);
     }
   }
 

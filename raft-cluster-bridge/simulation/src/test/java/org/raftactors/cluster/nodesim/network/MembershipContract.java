@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
@@ -22,6 +24,7 @@ import org.apache.pekko.cluster.ClusterEvent.UnreachableMember;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.internal.support.formation.ClusterView.Standing;
 import org.raftactors.cluster.internal.support.formation.Membership;
@@ -31,7 +34,7 @@ import org.raftactors.cluster.internal.support.formation.PekkoCluster;
  * The behaviour of Pekko Cluster on which a node relies. The same cases run against the model and
  * against Pekko Cluster itself. They compare states and their order, but not how long a step takes.
  *
- * <p>No case cuts the network.
+ * <p>No case cuts the network between processes that keep running.
  */
 abstract class MembershipContract {
 
@@ -81,7 +84,13 @@ abstract class MembershipContract {
           "pekko.cluster.split-brain-resolver.down-all-when-unstable",
           "off");
 
+  private static final Map<String, String> SILENCEABLE =
+      Map.of("pekko.remote.artery.advanced.test-mode", "on");
+
   abstract Address address(int place);
+
+  /** Keeps a process that is about to be killed from telling the others of its end. */
+  abstract void silence(Peer peer);
 
   /** Starts a process at one of three addresses. A lower place has a lower address. */
   abstract Peer start(int place, Map<String, String> settings);
@@ -212,6 +221,31 @@ abstract class MembershipContract {
   }
 
   @Test
+  void member_quarantinesNoRemovedProcess_whenItHasNeverMetIt() {
+    List<Peer> all = form(SILENCEABLE, 2);
+    Peer a = all.get(0);
+    Peer dead = all.get(1);
+    silence(dead);
+    kill(dead, a);
+    Peer late = start(2);
+    List<Address> byTheFirst = quarantines(a);
+    List<Address> byTheLate = quarantines(late);
+    late.membership.join(a.address());
+    await("it knows of the dead member", () -> late.unreachable().contains(dead.id));
+
+    a.membership.down(dead.address());
+
+    awaitCluster(a, late);
+    await("the first member quarantines it", () -> byTheFirst.contains(dead.address()));
+    // A later quarantine shows that no earlier one is still on its way.
+    silence(a);
+    kill(a, late);
+    late.membership.down(a.address());
+    await("the late member quarantines the first", () -> byTheLate.contains(a.address()));
+    assertThat(byTheLate).containsExactly(a.address());
+  }
+
+  @Test
   void downedMember_shutsDownAndIsRemoved_whenItIsUnreachable() {
     List<Peer> all = form(PATIENT, 2);
     Peer a = all.get(0);
@@ -331,6 +365,22 @@ abstract class MembershipContract {
     var unused = CoordinatedShutdown.get(peer.system).run(CoordinatedShutdown.unknownReason());
     await(peer.id + " ends", peer::hasEnded);
     assertThat(peer.membership.isTerminated()).isTrue();
+  }
+
+  /** Subscribes, and returns the growing list of the addresses that a peer has quarantined. */
+  private static List<Address> quarantines(Peer at) {
+    List<Address> told = new CopyOnWriteArrayList<>();
+    ActorRef<QuarantinedEvent> subscriber =
+        at.system.systemActorOf(
+            Behaviors.receiveMessage(
+                event -> {
+                  told.add(event.uniqueAddress().address());
+                  return Behaviors.same();
+                }),
+            "quarantines",
+            Props.empty());
+    at.system.eventStream().tell(new EventStream.Subscribe<>(QuarantinedEvent.class, subscriber));
+    return told;
   }
 
   /** Subscribes, and returns the growing list of the members that were named by a kind of event. */

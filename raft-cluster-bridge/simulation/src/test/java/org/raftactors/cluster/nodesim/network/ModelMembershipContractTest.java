@@ -56,6 +56,11 @@ class ModelMembershipContractTest extends MembershipContract {
   }
 
   @Override
+  void silence(Peer peer) {
+    // A simulated process says nothing when it is killed.
+  }
+
+  @Override
   void await(String what, BooleanSupplier condition) {
     assertThat(world.runUntil(condition, Duration.ofSeconds(50))).as(what).isTrue();
   }

@@ -14,6 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.fixtures.Cut;
 import org.raftactors.cluster.fixtures.Ports;
 import org.raftactors.cluster.internal.support.formation.Membership;
 
@@ -77,6 +78,12 @@ class RealMembershipContractTest extends MembershipContract {
   @Override
   Address address(int place) {
     return new Address("pekko", "contract", "127.0.0.1", ports.get(place));
+  }
+
+  /** Artery announces its end, and the others then quarantine it as one that has left in order. */
+  @Override
+  void silence(Peer peer) {
+    Cut.off(peer.system(), ports.stream().map(port -> "127.0.0.1:" + port).toList());
   }
 
   private void terminate(ActorSystem<?> system) {

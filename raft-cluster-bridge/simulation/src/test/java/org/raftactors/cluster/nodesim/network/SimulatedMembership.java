@@ -405,7 +405,7 @@ public final class SimulatedMembership implements Membership {
       boolean harmless = state == State.EXITED;
       process.after(
           harmless ? QUARANTINE_EXITED_AFTER : 0,
-          () -> endpoint.quarantine(member.address(), member.longUid(), harmless));
+          () -> endpoint.quarantineIfMet(member.address(), member.longUid(), harmless));
     }
   }
 
@@ -484,7 +484,11 @@ public final class SimulatedMembership implements Membership {
             && endpoint.network().answers(endpoint, other, Port.REMOTING)
             && !other.hasQuarantined(endpoint)
             && !endpoint.hasQuarantined(other);
-    return answers && !of(other).terminated ? of(other) : null;
+    if (!answers || of(other).terminated) {
+      return null;
+    }
+    endpoint.meet(other);
+    return of(other);
   }
 
   private boolean answers(UniqueAddress member) {
