@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -172,7 +173,10 @@ public final class Progress {
     if (leapt.isEmpty()) {
       return false;
     }
-    Set<String> voters = new Majorities(site, view).listedVoters(demand.partition().id());
+    // The map of a node that has just started may lack voters that the logs have.
+    Set<String> voters =
+        new TreeSet<>(new Majorities(site, view).listedVoters(demand.partition().id()));
+    demand.voters().forEach(each -> voters.add(each.nodeId()));
     List<Machine> own = leapt.stream().filter(each -> voters.contains(each.nodeId())).toList();
     List<Machine> steady =
         site.serving().stream()
