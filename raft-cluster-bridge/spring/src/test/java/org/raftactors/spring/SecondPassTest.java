@@ -193,7 +193,7 @@ class SecondPassTest {
     }
 
     @PostMapping("/forward-without-node")
-    Object forwardWithoutNode() {
+    CompletionStage<ModelAndView> forwardWithoutNode() {
       return CompletableFuture.completedFuture(new ModelAndView("forward:/page/open"));
     }
 
