@@ -185,7 +185,6 @@ class FailingServerTest extends WithScriptedServer {
   @CsvSource({
     "403, AccessDenied, Allow s3:GetObject",
     "301, PermanentRedirect, region of the bucket",
-    "400, ExpiredToken, Renew the credentials",
     "404, NotFound, S3 interface"
   })
   void refusal_namesTheObjectAndTheRemedy(int status, String code, String advice) {
@@ -195,6 +194,17 @@ class FailingServerTest extends WithScriptedServer {
         .isExactlyInstanceOf(FileSystemException.class)
         .hasMessageContainingAll("s3://bucket/kv/a: the download has failed: " + code, advice);
     assertThat(server.requests).hasSize(1);
+  }
+
+  @Test
+  void expiredToken_namesTheRemedy_whenTheLastAttemptIsRefused() {
+    server.answer(error(400, "ExpiredToken"), error(400, "ExpiredToken"));
+
+    assertThatThrownBy(() -> store("attempts=2").get("a"))
+        .isExactlyInstanceOf(FileSystemException.class)
+        .hasMessageContainingAll(
+            "s3://bucket/kv/a: the download has failed: ExpiredToken", "Renew the credentials");
+    assertThat(server.requests).hasSize(2);
   }
 
   @Test
