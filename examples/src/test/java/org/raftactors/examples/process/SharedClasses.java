@@ -14,6 +14,7 @@ public final class SharedClasses {
   /** Returns the options for a JVM that a script of bin starts. */
   public static String options() {
     Path archive = ClassArchive.of(BIN.resolve("kv-node")).toAbsolutePath();
-    return NodeProcess.SHORT_LIVED + " -XX:SharedArchiveFile=" + archive;
+    // With native access, Java would print errors into a script's output while it uses the archive.
+    return NodeProcess.SHORT_LIVED + " -Xlog:cds=off -XX:SharedArchiveFile=" + archive;
   }
 }
