@@ -54,8 +54,11 @@ class DiskMachineMistakesTest {
   private TestCluster cluster;
   private RaftClient<String, String, String> client;
 
-  /** The actor system whose state machine writes another mark for {@link #ODD}; none at first. */
-  private static volatile Object oddSystem = "none";
+  /**
+   * The address of the actor system whose state machine writes another mark for {@link #ODD}, or
+   * none at first. The systems themselves are equal, because they have the same name.
+   */
+  private static volatile String oddAddress = "none";
 
   /** Appends a mark to each of the keys that a command lists. */
   private record Marks(ActorSystem<?> system) implements DiskMachine<String, String, String> {
@@ -63,10 +66,8 @@ class DiskMachineMistakesTest {
     public String apply(ApplyContext context, String keys, DiskState state) {
       for (String key : keys.split(" ", -1)) {
         Rows rows = state.of(key);
-        rows.put(
-            "marks",
-            PlainCodecs.TEXT,
-            query(key, state) + (system.equals(oddSystem) && key.equals(ODD) ? "?" : "x"));
+        boolean isOdd = system.address().toString().equals(oddAddress) && key.equals(ODD);
+        rows.put("marks", PlainCodecs.TEXT, query(key, state) + (isOdd ? "?" : "x"));
       }
       return "done";
     }
@@ -193,7 +194,7 @@ class DiskMachineMistakesTest {
     cluster.restart(odd);
     cluster.awaitReady();
     mark(key);
-    oddSystem = cluster.system(odd);
+    oddAddress = cluster.system(odd).address().toString();
 
     var committed = mark(ODD);
     mark(key);
