@@ -58,7 +58,10 @@ public final class HttpConnection implements AutoCloseable {
     return send(request, id, "");
   }
 
-  /** Sends a method with a path, such as {@code GET /alice}, and waits for the answer. */
+  /**
+   * Sends a method with a path, such as {@code GET /alice}, and waits for the answer. An empty id
+   * is left out, because a node refuses it.
+   */
   public Answer send(String request, String id, String body) {
     try {
       BufferedReader reader = in;
@@ -68,7 +71,8 @@ public final class HttpConnection implements AutoCloseable {
         reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
         in = reader;
       }
-      String head = request + " HTTP/1.1\r\nHost: " + host + "\r\nIdempotency-Key: " + id;
+      String idHeader = id.isEmpty() ? "" : "\r\nIdempotency-Key: " + id;
+      String head = request + " HTTP/1.1\r\nHost: " + host + idHeader;
       String whole = head + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
       socket.getOutputStream().write(whole.getBytes(ISO_8859_1));
       return read(reader);
