@@ -1,6 +1,8 @@
 package org.raftactors.publishing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -15,11 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.raftactors.testkit.internal.ports.FreePorts;
 
 /** Three processes of the service in {@code spring.md}, and a caller that writes all the time. */
@@ -68,10 +72,20 @@ final class StockCluster implements AutoCloseable {
   }
 
   void awaitReadiness(int node, int status) {
-    await()
-        .atMost(PATIENCE)
-        .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> send(request(node, "/actuator/health/readiness")).statusCode() == status);
+    awaitOrShowLogs(() -> send(request(node, "/actuator/health/readiness")).statusCode() == status);
+  }
+
+  /** The logs are deleted with the test's folder, so a failure quotes them. */
+  private void awaitOrShowLogs(Callable<Boolean> condition) {
+    try {
+      await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).until(condition);
+    } catch (ConditionTimeoutException e) {
+      String logs =
+          processes.keySet().stream()
+              .map(node -> "n" + node + ":\n" + contentOf(log(node).toFile(), UTF_8))
+              .collect(Collectors.joining("\n"));
+      throw new AssertionError("The nodes have not reached the expected state.\n" + logs, e);
+    }
   }
 
   void kill(int node) {
@@ -119,7 +133,7 @@ final class StockCluster implements AutoCloseable {
 
   void awaitMoreWrites() {
     int goal = acknowledged.get() + 5;
-    await().atMost(PATIENCE).until(() -> caller.isDone() || acknowledged.get() >= goal);
+    awaitOrShowLogs(() -> caller.isDone() || acknowledged.get() >= goal);
     assertThat(caller).isNotDone();
   }
 
