@@ -213,7 +213,8 @@ final class BillingChaos {
       differences =
           BillingJudge.differences(
               invoices, records.paid(), load.firstInvoices(), load.deletedSinceMark());
-      say(differences.size() + " of " + invoices.size() + " invoices are open or differ");
+      String example = differences.isEmpty() ? "" : ", such as: " + differences.getFirst();
+      say(differences.size() + " of " + invoices.size() + " invoices are open or differ" + example);
     } while (!differences.isEmpty()
         && clock.nowMillis() < end
         && BillingJudge.doubled(records.paid()).isEmpty());
