@@ -52,9 +52,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostAnswers<Q, R> {
 
-  /** Has the outcome, or else null if the result is encoded after the end of the batch. */
+  /**
+   * Has the outcome, or else the result that is encoded after the end of the batch. It never has
+   * both, because the size of a batch counts each result once.
+   */
   private record Prepared<R>(
-      Object waiter, LogEntry entry, @Nullable ProposalResult<?> outcome, Applied<R> applied) {}
+      Object waiter,
+      LogEntry entry,
+      @Nullable ProposalResult<?> outcome,
+      @Nullable Applied<R> applied) {}
 
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
 
@@ -113,7 +119,7 @@ public final class HostAnswers<Q, R> {
       return Math.max(allocatedSinceLastResult(), Math.max(usualBytes, evidentSize(applied)));
     }
     ProposalResult<?> outcome = outcome(waiter, applied, entry);
-    prepared.add(new Prepared<>(waiter, entry, outcome, applied));
+    prepared.add(new Prepared<>(waiter, entry, outcome, null));
     return encodedSize(outcome);
   }
 
@@ -154,7 +160,8 @@ public final class HostAnswers<Q, R> {
       for (Prepared<R> answer : prepared) {
         ProposalResult<?> outcome = answer.outcome();
         if (outcome == null) {
-          outcome = outcome(answer.waiter(), answer.applied(), answer.entry());
+          Applied<R> applied = Objects.requireNonNull(answer.applied());
+          outcome = outcome(answer.waiter(), applied, answer.entry());
           bytes += encodedSize(outcome);
           encoded++;
         }
