@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.state.Paths;
@@ -107,6 +109,38 @@ class ForgettingScenariosTest {
       cluster.ask(node.machine, at -> at.cluster().redeliver(held));
       cluster.pass(10);
       assertThat(node.countOf("stock")).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void oldMessageThatArrivesByItself_isNotDropped() {
+    try (var node = start(1, "1s")) {
+      node.propose(TARGETS.get(0), "send " + TARGETS.get(1) + " look").resultOrThrow();
+      node.cluster.pass(10);
+      assertThat(forgotten(node)).isOne();
+      // The sender's partition has been idle, so its next message looks older than that pair.
+      node.machine.clock().jump(Duration.ofHours(-1));
+      node.restart();
+      String sender =
+          IntStream.range(0, 900)
+              .mapToObj(i -> "k" + i)
+              .filter(key -> KEYS.initialPartition(KEYS.position(key)).value() == 2)
+              .findFirst()
+              .orElseThrow();
+      String target = TARGETS.get(2);
+      var pair =
+          new StalledPair(new PartitionId(2), sender, target, true, 0, 0, 0, 1, Optional.empty());
+      RaftCluster operator = node.machine.process().node().cluster();
+
+      boolean isDropped =
+          node.ask(
+              at ->
+                  at.propose(sender, sender + " send " + target + " add", Duration.ofSeconds(5))
+                      .thenCompose(sent -> operator.dropMessage(pair)));
+      node.cluster.pass(10);
+
+      assertThat(isDropped).isFalse();
+      assertThat(node.countOf(target)).isOne();
     }
   }
 

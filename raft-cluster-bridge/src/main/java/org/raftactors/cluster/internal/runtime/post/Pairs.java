@@ -197,10 +197,6 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    * @param stalledAt the number of the first letter that the sender holds back, or 0
    */
   private record Standing(Letter mark, Letter next, long stalledAt) {
-    boolean needsOperator() {
-      return stalledAt > 0 || !next.follows(mark);
-    }
-
     long received() {
       return mark.numberBeside(next);
     }
@@ -219,6 +215,12 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     boolean reusesNumber() {
       return next.hash() != 0 && next.number() <= mark.number() && !next.follows(mark);
     }
+  }
+
+  /** The relay itself delivers an old first letter that is not in doubt. */
+  private boolean needsOperator(Standing now) {
+    boolean reopens = now.next.isTooOldFor(now.mark) && carrier.mayReopen(now.next, now.mark);
+    return now.stalledAt > 0 || !(now.next.follows(now.mark) || reopens);
   }
 
   /** A state machine that cannot have letters answers with none. */
@@ -248,7 +250,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     return standing(pair)
         .thenCompose(
             now -> {
-              if (!now.needsOperator()) {
+              if (!needsOperator(now)) {
                 return completedStage(false);
               } else if (now.nextIsDropped()) {
                 return resume(now.next)
@@ -324,7 +326,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                 // An outbox hides the letter of a mark, although its sender may still have it.
                 boolean mayWait = carrier.outbox() != null && now.mark.number() == pair.next();
                 return mayWait ? resume(now.mark) : completedStage(true);
-              } else if (!now.needsOperator()
+              } else if (!needsOperator(now)
                   || now.hasPassedTheStall()
                   || now.next.hash() == 0
                   || now.next.number() != pair.next()) {
