@@ -53,7 +53,8 @@ final class Reminders {
   /** Demands the due reminders, without any write. All must have healed, and no pair be stalled. */
   void finish() {
     long now = calls.nodes().stream().mapToLong(each -> each.clock().millis()).min().orElse(0);
-    if (!calls.await(() -> agenda.dueBy(now + AWAITED_MILLIS).isEmpty(), Progress.PATIENCE)) {
+    Duration patience = Progress.patienceWithTimers(calls.world, calls.nodes());
+    if (!calls.await(() -> agenda.dueBy(now + AWAITED_MILLIS).isEmpty(), patience)) {
       calls.world.fail(
           Agenda.JUDGE, agenda.dueBy(now + AWAITED_MILLIS) + " do not arrive after " + now);
     }

@@ -79,7 +79,8 @@ final class Timers {
 
   /** Demands that the remaining timers fire. The cluster must have healed. */
   void finish() {
-    if (!calls.await(() -> owed.stream().allMatch(this::hasFired), Progress.PATIENCE)) {
+    Duration patience = Progress.patienceWithTimers(calls.world, calls.nodes());
+    if (!calls.await(() -> owed.stream().allMatch(this::hasFired), patience)) {
       owed.removeIf(this::hasFired);
       calls.world.fail("exactly once", "the timers " + owed + " were set, but do not fire");
     }

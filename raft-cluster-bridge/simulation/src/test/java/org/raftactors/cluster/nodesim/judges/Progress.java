@@ -17,6 +17,7 @@ import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -31,7 +32,6 @@ public final class Progress {
 
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private static final Duration LEAP_LASTS = Duration.ofSeconds(65);
   private static final long SMALL_LEAP_MILLIS = 1_000;
 
   private static final String WRITE = "write and read";
@@ -124,7 +124,8 @@ public final class Progress {
     judge(what, open);
     if (!held.isEmpty()) {
       world.count("calm that waits for a leap of clocks");
-      while (world.now() < began + LEAP_LASTS.toNanos() && held.stream().anyMatch(awaitsALeap)) {
+      long end = Math.max(began + MachineClock.LEAP_LASTS.toNanos(), endOfLeaps(site.serving()));
+      while (world.now() < end && held.stream().anyMatch(awaitsALeap)) {
         world.runUntil(held::isEmpty, RETRY);
       }
       judge(what, held);
@@ -167,7 +168,7 @@ public final class Progress {
   private boolean awaitsALeap(Demand demand, long began) {
     List<Machine> leapt =
         site.serving().stream()
-            .filter(each -> each.clock().leaptAt() > began - LEAP_LASTS.toNanos())
+            .filter(each -> each.clock().ignoredUntil() > began)
             .filter(Progress::ignoresALeap)
             .toList();
     if (leapt.isEmpty()) {
@@ -191,6 +192,19 @@ public final class Progress {
             .filter(each -> believedMillis(each) <= earliest + SMALL_LEAP_MILLIS)
             .count();
     return 2 * notAhead < voters.size();
+  }
+
+  /** Returns the patience with timers, which do not fire while these nodes ignore a leap. */
+  public static Duration patienceWithTimers(World world, List<Machine> nodes) {
+    return PATIENCE.plusNanos(Math.max(0, endOfLeaps(nodes) - world.now()));
+  }
+
+  private static long endOfLeaps(List<Machine> nodes) {
+    return nodes.stream()
+        .filter(Progress::ignoresALeap)
+        .mapToLong(each -> Math.max(0, each.clock().ignoredUntil()))
+        .max()
+        .orElse(0);
   }
 
   /** Tells whether a running node ignores a leap of its clock, or the time of a suspension. */

@@ -10,14 +10,18 @@ public final class MachineClock {
 
   private static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
+  /** The time for which a node ignores a forward leap, according to monitoring.md. */
+  public static final Duration LEAP_LASTS = Duration.ofSeconds(65);
+
   private final World world;
   private long readingThen;
   private long then;
   private double rate = 1;
   private boolean stopped;
+  private long stoppedAt;
   private long wallOffsetMillis;
   private long leaptMillis;
-  private long leaptAt = Long.MIN_VALUE;
+  private long ignoredUntil = Long.MIN_VALUE;
   private long aheadUntil = Long.MIN_VALUE;
 
   /** Creates correct clocks. The monotonic clock starts at any value, as a real clock does. */
@@ -45,7 +49,11 @@ public final class MachineClock {
   public void standStill(boolean still) {
     rebase();
     aheadUntil = stopped ? world.now() : aheadUntil;
-    leaptAt = stopped && !still ? world.now() : leaptAt;
+    if (stopped && !still) {
+      noteLeap(stoppedAt);
+    } else if (!stopped) {
+      stoppedAt = world.now();
+    }
     stopped = still;
   }
 
@@ -58,13 +66,25 @@ public final class MachineClock {
   public void jump(Duration by) {
     aheadUntil = wallOffsetMillis > 0 ? world.now() : aheadUntil;
     wallOffsetMillis += by.toMillis();
-    leaptMillis += by.toSeconds() >= 5 ? by.toMillis() : 0;
-    leaptAt = by.toSeconds() >= 5 ? world.now() : leaptAt;
+    if (by.toSeconds() >= 5) {
+      leaptMillis += by.toMillis();
+      noteLeap(world.now());
+    }
   }
 
-  /** Returns the virtual time of the last resumption, or forward jump of at least 5 s. */
-  public long leaptAt() {
-    return leaptAt;
+  /** A leap that begins while an earlier one is ignored has to outlast that one first. */
+  private void noteLeap(long beganAt) {
+    long leftOfEarlier = ignoredUntil > beganAt ? ignoredUntil - beganAt : 0;
+    long lasts = LEAP_LASTS.toNanos();
+    ignoredUntil = world.now() + Math.min(leftOfEarlier, lasts) + lasts;
+  }
+
+  /**
+   * Returns the virtual time until which a node may ignore the suspensions so far, and the forward
+   * jumps of at least 5 s.
+   */
+  public long ignoredUntil() {
+    return ignoredUntil;
   }
 
   /** Returns the sum of the wall clock's forward jumps of at least 5 s. */
