@@ -61,6 +61,11 @@ final class BillingChaos {
     this.waiting = new Waiting(options.patienceSeconds());
   }
 
+  /**
+   * An overdue invoice needs one call to the provider for each {@code retry-after} that it is late.
+   * With some thousand open invoices, one call for each of them takes longer than these 10 s, so
+   * that they do not catch up. A run must therefore keep its rate and its entities small.
+   */
   static List<String> settings(Path root, int providerPort) throws IOException {
     return List.of(
         "billing.provider=http://127.0.0.1:" + providerPort,
