@@ -1,7 +1,6 @@
 package org.raftactors.internal.actor.machine.host;
 
 import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ import org.raftactors.internal.support.settings.BackgroundWork;
 final class HostCalls implements BackgroundDuty, CallSweep.Host {
 
   private final ActorSystem<?> system;
-  private final ActorRef<HostMessage> self;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final HostTasks tasks;
   private final Carrier ofGroup;
@@ -40,7 +38,6 @@ final class HostCalls implements BackgroundDuty, CallSweep.Host {
       Carrier ofGroup,
       BackgroundDuties.HostState host) {
     this.system = actor.getSystem();
-    this.self = actor.getSelf();
     this.blueprint = start.blueprint();
     this.tasks = tasks;
     this.ofGroup = ofGroup;
@@ -108,11 +105,11 @@ final class HostCalls implements BackgroundDuty, CallSweep.Host {
 
   @Override
   public void soon(Runnable step) {
-    self.tell(new HostMessage.Continue(step));
+    tasks.soon(step);
   }
 
   @Override
   public void after(Duration delay, Runnable step) {
-    tasks.after(delay, step);
+    tasks.exactlyAfter(delay, step);
   }
 }

@@ -31,6 +31,12 @@ final class HostTasks {
   private final ArrayDeque<HostMessage> waiting = new ArrayDeque<>(0);
   private boolean paused;
 
+  /** Guards the next two fields, and is busy for a test clock while steps are on their way. */
+  private final Object mailbox = new Object();
+
+  private int inMailbox;
+  private boolean hasStopped;
+
   HostTasks(ActorContext<HostMessage> actor, String label, Consumer<HostMessage> handler) {
     this.actor = actor;
     this.testClock = TestClock.of(actor.getSystem());
@@ -55,6 +61,7 @@ final class HostTasks {
     try {
       tracing.ofNoRequest().run(first);
     } catch (Throwable e) {
+      noteStop();
       last.run();
       throw e;
     }
@@ -72,6 +79,7 @@ final class HostTasks {
         .onSignal(
             PostStop.class,
             signal -> {
+              noteStop();
               last.run();
               return Behaviors.same();
             })
@@ -101,6 +109,34 @@ final class HostTasks {
     actor.getSelf().tell(message);
   }
 
+  /** Runs a step in the host, also during a pause. A test clock waits for it. For any thread. */
+  void soon(Runnable step) {
+    Runnable counted = step;
+    if (testClock != null) {
+      countInMailbox(1);
+      counted =
+          () -> {
+            countInMailbox(-1);
+            step.run();
+          };
+    }
+    actor.getSelf().tell(new HostMessage.Continue(counted));
+  }
+
+  private void countInMailbox(int change) {
+    synchronized (mailbox) {
+      inMailbox += change;
+      TestClock.note(testClock, mailbox, inMailbox > 0 && !hasStopped);
+    }
+  }
+
+  private void noteStop() {
+    synchronized (mailbox) {
+      hasStopped = true;
+      TestClock.note(testClock, mailbox, false);
+    }
+  }
+
   /** Goes on in the host when work has ended, also during a pause. A failure ends the replica. */
   <T> void when(CompletionStage<T> work, Consumer<T> next) {
     actor.pipeToSelf(
@@ -126,6 +162,18 @@ final class HostTasks {
         });
   }
 
+  /**
+   * Runs a step after a delay, and a test clock then waits for it. So a step that sets its timer
+   * again runs for each period of a long move.
+   */
+  void exactlyAfter(Duration delay, Runnable next) {
+    var unused =
+        testClock == null
+            ? after(delay, next)
+            : testClock.atLatest(TimerLimit.cut(delay), () -> soon(next), Runnable::run);
+  }
+
+  /** Runs a step after a delay. A test clock can move on before the step has begun. */
   Cancellable after(Duration delay, Runnable next) {
     ActorRef<HostMessage> self = actor.getSelf();
     HostMessage message = new HostMessage.Continue(next);

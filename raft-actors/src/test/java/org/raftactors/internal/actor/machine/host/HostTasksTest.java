@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -32,6 +33,43 @@ class HostTasksTest {
     } finally {
       kit.system().terminate();
     }
+  }
+
+  /** A new leader waits in this way before it repeats the calls of its predecessor. */
+  @Test
+  void testClock_waitsForEachDueStep() {
+    ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+    try {
+      var started = new CompletableFuture<Void>();
+      kit.spawn(Behaviors.<HostMessage>setup(actor -> hourlyHost(actor, started)));
+      started.join();
+
+      ManualTime.get(kit.system()).timePasses(Duration.ofHours(100).plusMinutes(30));
+
+      assertThat(seen).hasSize(100);
+    } finally {
+      kit.system().terminate();
+    }
+  }
+
+  private Behavior<HostMessage> hourlyHost(
+      ActorContext<HostMessage> actor, CompletableFuture<Void> started) {
+    HostTasks tasks = new HostTasks(actor, "p1", message -> {});
+    return tasks.behavior(
+        () -> {
+          noteEachHour(tasks);
+          started.complete(null);
+        },
+        () -> {});
+  }
+
+  private void noteEachHour(HostTasks tasks) {
+    tasks.exactlyAfter(
+        Duration.ofHours(1),
+        () -> {
+          seen.add("hour");
+          noteEachHour(tasks);
+        });
   }
 
   private Behavior<HostMessage> pausedHost(ActorContext<HostMessage> actor) {
