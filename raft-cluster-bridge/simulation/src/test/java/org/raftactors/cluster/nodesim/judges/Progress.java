@@ -124,7 +124,7 @@ public final class Progress {
     judge(what, open);
     if (!held.isEmpty()) {
       world.count("calm that waits for a leap of clocks");
-      long end = Math.max(began + MachineClock.LEAP_LASTS.toNanos(), endOfLeaps(site.serving()));
+      long end = Math.max(began + MachineClock.LEAP_LASTS.toNanos(), endOfLeaps(running()));
       while (world.now() < end && held.stream().anyMatch(awaitsALeap)) {
         world.runUntil(held::isEmpty, RETRY);
       }
@@ -167,7 +167,7 @@ public final class Progress {
    */
   private boolean awaitsALeap(Demand demand, long began) {
     List<Machine> leapt =
-        site.serving().stream()
+        running().stream()
             .filter(each -> each.clock().ignoredUntil() > began)
             .filter(Progress::ignoresALeap)
             .toList();
@@ -192,6 +192,11 @@ public final class Progress {
             .filter(each -> believedMillis(each) <= earliest + SMALL_LEAP_MILLIS)
             .count();
     return 2 * notAhead < voters.size();
+  }
+
+  /** A node that is still starting has to serve too, and can already ignore a leap. */
+  private List<Machine> running() {
+    return site.machines().stream().filter(Machine::isUp).toList();
   }
 
   /** Returns the patience with timers, which do not fire while these nodes ignore a leap. */
