@@ -256,7 +256,8 @@ final class KvClient {
   private Reply send(String path, UnaryOperator<HttpRequest.Builder> method)
       throws InterruptedException {
     try {
-      return send(credentials.client().connectTimeout(Duration.ofSeconds(5)).build(), path, method);
+      return send(
+          credentials.client().connectTimeout(Duration.ofSeconds(10)).build(), path, method);
     } catch (IllegalArgumentException e) {
       return Reply.of(400, "bad-request", String.valueOf(e.getMessage()));
     }

@@ -25,6 +25,13 @@ final class NodeClient {
   /** A node that makes a backup says something every two seconds. */
   private static final Duration SILENCE = Duration.ofSeconds(60);
 
+  /**
+   * This includes the handshake of TLS, which can take five seconds in a new JVM on busy
+   * processors. It is shorter than the wait of {@link ExplainCommand}, so that command can name the
+   * cause.
+   */
+  private static final Duration CONNECTING = Duration.ofSeconds(10);
+
   private static final int LONGEST_MESSAGE = 10_000;
 
   private final ClientCredentials credentials = new ClientCredentials(System.getenv());
@@ -77,7 +84,7 @@ final class NodeClient {
             credentials
                 .client()
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(5))
+                .connectTimeout(CONNECTING)
                 .build();
       }
       HttpRequest request =
