@@ -116,7 +116,7 @@ class LimitsPageTest {
       | PASSING | The cause may pass: a locked store, an I/O error, or an HTTP port in use. Or the node was downed, or is in another Pekko cluster. | Yes. |
       | {REASONS."org.raftactors.cluster.RaftNode$Refused".exit-code} | A setting, the directory or its data is unusable. Or the node has left, or a recovery has declared it lost. | First resolve the cause, which the log names. |
 
-      A client with `raft-remote.conf` ends with {REASONS."org.raftactors.cluster.RaftRemote$OtherCluster".exit-code} if another cluster has replaced its cluster, or most nodes have quarantined it. Restart it.
+      A client with `raft-remote.conf` ends with {REASONS."org.raftactors.cluster.RaftRemote$OtherCluster".exit-code} if another cluster has replaced its cluster, or most nodes that it knows have quarantined it. Restart it.
       [Commands](commands.md#exit-status) has the codes of `raft-admin`.
       """
           .replace("REASONS", "pekko.coordinated-shutdown.reason-overrides");

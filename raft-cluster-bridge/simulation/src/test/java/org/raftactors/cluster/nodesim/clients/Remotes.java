@@ -161,13 +161,15 @@ public final class Remotes {
     settings.put("raft-actors.remote.cluster-id", machines.get(0).process().clusterId());
     String name = "client " + cluster + "#" + ++starts;
     RemoteProcess at = new RemoteProcess(site.network(), name, host, settings);
-    at.process().onEnd(() -> countEnd(at));
-    clients.add(new Client(at, contacts));
+    Client client = new Client(at, contacts);
+    at.process().onEnd(() -> countEnd(client));
+    clients.add(client);
     world.count("remote client starts");
   }
 
-  private void countEnd(RemoteProcess at) {
-    if (endsInAQuarantine(at)) {
+  private void countEnd(Client client) {
+    RemoteProcess at = client.at();
+    if (endsInAQuarantine(client)) {
       say("ends in a quarantine", at);
     } else if (at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster) {
       say("meets another cluster", at);
@@ -177,13 +179,26 @@ public final class Remotes {
     }
   }
 
-  /** limits.md: a client also ends if most nodes have quarantined it. */
-  private boolean endsInAQuarantine(RemoteProcess at) {
+  /** limits.md: a client also ends if most nodes that it knows have quarantined it. */
+  private boolean endsInAQuarantine(Client client) {
+    RemoteProcess at = client.at();
+    if (!(at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster reason)
+        || !reason.toString().contains("quarantine")) {
+      return false;
+    } else if (at.partitions().isEmpty()) { // Without a map, it knows only its contacts.
+      return client.contacts().stream().filter(entry -> hasShutOut(entry, at)).count()
+          > client.contacts().size() / 2;
+    }
     List<Machine> all = site.machines().stream().filter(each -> !each.isRetired()).toList();
-    return at.shutdownReason().orElse(null) instanceof RaftRemote.OtherCluster reason
-        && reason.toString().contains("quarantine")
-        && all.stream().map(Machine::name).filter(at.endpoint()::wasShutOutBy).count()
-            > all.size() / 2;
+    return all.stream().map(Machine::name).filter(at.endpoint()::wasShutOutBy).count()
+        > all.size() / 2;
+  }
+
+  private boolean hasShutOut(String entry, RemoteProcess at) {
+    return site.machines().stream()
+        .filter(each -> entry.startsWith(each.nodeId() + "@"))
+        .map(Machine::name)
+        .anyMatch(at.endpoint()::wasShutOutBy);
   }
 
   /** The settings of a machine may already have the address of its next start. */
@@ -206,7 +221,7 @@ public final class Remotes {
       if (!knowsARunningNode(at)) {
         at.process().kill(); // A projection in this process goes on in another process.
       } else if (at.isUp()) {
-        Clients.keys(site).forEach(key -> demand(at, key, writeAndRead));
+        Clients.keys(site).forEach(key -> demand(client, key, writeAndRead));
         world.count("remote client serves at the end");
       }
     }
@@ -232,18 +247,19 @@ public final class Remotes {
   }
 
   private void demand(
-      RemoteProcess at,
+      Client client,
       String key,
       BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
+    RemoteProcess at = client.at();
     long end = world.now() + Progress.PATIENCE.toNanos();
-    while (world.now() < end && !endsInAQuarantine(at)) {
+    while (world.now() < end && !endsInAQuarantine(client)) {
       CompletableFuture<Boolean> done = writeAndRead.apply(at, key);
       if (world.runUntil(done::isDone, Progress.PATIENCE) && done.join()) {
         return;
       }
       world.runFor(Duration.ofMillis(500));
     }
-    if (!endsInAQuarantine(at)) {
+    if (!endsInAQuarantine(client)) {
       world.fail("progress", "no write and read of " + key + " through " + at.process());
     }
   }
