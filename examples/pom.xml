@@ -12,6 +12,10 @@
   <name>Raft Actors examples</name>
   <description>Runnable programs: the replicated key-value service, and examples of embedding the library.</description>
 
+  <properties>
+    <process.tests.at.once>2</process.tests.at.once>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
@@ -362,7 +366,7 @@
           <forkCount>3</forkCount>
         </configuration>
       </plugin>
-      <!-- Tests with processes of their own: last of all, and two at a time, since they often wait. -->
+      <!-- Tests with processes of their own: last of all, and usually two at a time, since they often wait. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
@@ -370,7 +374,7 @@
           <useManifestOnlyJar>false</useManifestOnlyJar>
           <!-- A short test is the last, so that no processor idles for long. -->
           <runOrder>reversealphabetical</runOrder>
-          <forkCount>2</forkCount>
+          <forkCount>${process.tests.at.once}</forkCount>
           <!-- A test that -Dit.test names may belong to the module tools. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
         </configuration>
